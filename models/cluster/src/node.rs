@@ -20,7 +20,7 @@ use crate::zk::server::Server;
 use crate::zk::session_client::SessionClient;
 
 /// A process of the deployment.
-#[derive(Clone, Debug, Hash)]
+#[derive(Debug, Hash)]
 #[expect(
     clippy::large_enum_variant,
     reason = "there are a dozen of them, and each is reached by index a million times"
@@ -46,6 +46,25 @@ pub enum Node {
     Relay(Relay),
     /// A user's own program.
     Guest(Guest),
+}
+
+// A derived `clone` is `#[inline]`, so every crate that copies a run would compile it again for every model.
+impl Clone for Node {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        match self {
+            Self::ZooKeeper(process) => Self::ZooKeeper(process.clone()),
+            Self::Broker(process) => Self::Broker(process.clone()),
+            Self::Controller(process) => Self::Controller(process.clone()),
+            Self::Producer(process) => Self::Producer(process.clone()),
+            Self::Consumer(process) => Self::Consumer(process.clone()),
+            Self::Admin(process) => Self::Admin(process.clone()),
+            Self::Session(process) => Self::Session(process.clone()),
+            Self::MirrorMaker(process) => Self::MirrorMaker(process.clone()),
+            Self::Relay(process) => Self::Relay(process.clone()),
+            Self::Guest(process) => Self::Guest(process.clone()),
+        }
+    }
 }
 
 impl Process for Node {

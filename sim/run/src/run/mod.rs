@@ -51,7 +51,7 @@ const REPLICA_BYTES: u64 = 2_048;
 const PROCESS_BYTES: u64 = 16_384;
 
 /// A run in progress. A clone continues exactly like the original; [`Run::fork`] and [`Run::branch`] diverge from it.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Run {
     scenario: Arc<Scenario>,
     deployment: Arc<Deployment>,
@@ -77,6 +77,25 @@ pub struct Run {
     beyond_violations: bool,
     /// The outcome at the first violation, if the run continued past it.
     first_end: Option<Outcome>,
+}
+
+// A derived `clone` is `#[inline]`, so every crate that copies a run would compile it again for every checker.
+impl Clone for Run {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        Self {
+            scenario: Arc::clone(&self.scenario),
+            deployment: Arc::clone(&self.deployment),
+            sim: self.sim.clone(),
+            injector: self.injector.clone(),
+            bursts: self.bursts.clone(),
+            monitors: self.monitors.clone(),
+            feeder: self.feeder.clone(),
+            clusters: self.clusters.clone(),
+            first_end: self.first_end.clone(),
+            ..*self
+        }
+    }
 }
 
 /// The phase of a run.
