@@ -140,7 +140,19 @@ impl From<std::io::Error> for Failure {
     }
 }
 
-fn parse() -> (Cli, Gates, audit::MoreArgs, fuzz::SubjectArgs, bridge::MoreArgs) {
+/// The arguments that the released [`Cli`] has no fields for.
+struct MoreArgs {
+    of_audit: audit::MoreArgs,
+    of_fuzz: fuzz::SubjectArgs,
+    of_bridge: bridge::MoreArgs,
+    of_serve: serve::args::MoreArgs,
+}
+
+fn of_command<T: FromArgMatches + Default>(matches: &clap::ArgMatches, name: &str) -> Result<T, clap::Error> {
+    matches.subcommand_matches(name).map_or_else(|| Ok(T::default()), T::from_arg_matches)
+}
+
+fn parse() -> (Cli, Gates, MoreArgs) {
     let mut command = Cli::command();
     if faultline_run::guests::is_installed() {
         command = guests::with_help(command);
@@ -149,17 +161,20 @@ fn parse() -> (Cli, Gates, audit::MoreArgs, fuzz::SubjectArgs, bridge::MoreArgs)
     let matches = command.try_get_matches_from_mut(std::env::args_os());
     let matches = matches.unwrap_or_else(|error| suggest::commands(error, &command).exit());
     let parsed = Cli::from_arg_matches(&matches).and_then(|cli| {
-        let of_audit = matches.subcommand_matches("audit").map(audit::MoreArgs::from_arg_matches).transpose()?;
-        let of_fuzz = matches.subcommand_matches("fuzz").map(fuzz::SubjectArgs::from_arg_matches).transpose()?;
-        let of_bridge = bridge::MoreArgs::read(&matches)?;
-        Ok((cli, gate::read(&command, &matches)?, of_audit.unwrap_or_default(), of_fuzz.unwrap_or_default(), of_bridge))
+        let more = MoreArgs {
+            of_audit: of_command(&matches, "audit")?,
+            of_fuzz: of_command(&matches, "fuzz")?,
+            of_bridge: bridge::MoreArgs::read(&matches)?,
+            of_serve: of_command(&matches, "serve")?,
+        };
+        Ok((cli, gate::read(&command, &matches)?, more))
     });
     parsed.unwrap_or_else(|error| error.format(&mut command).exit())
 }
 
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
-    let (cli, gates, mut of_audit, of_fuzz, of_bridge) = parse();
+    let (cli, gates, MoreArgs { mut of_audit, of_fuzz, of_bridge, of_serve }) = parse();
     logging::init();
     let carried_out = std::panic::catch_unwind(move || match cli.command {
         None => {
@@ -172,7 +187,7 @@ pub fn main() -> ExitCode {
             of_audit.find_scenario(&mut args);
             audit::audit(&args, &of_audit)
         }
-        Some(Command::Serve(args)) => serve::serve(&args, &gates),
+        Some(Command::Serve(args)) => serve::serve(&args, &of_serve, &gates),
         Some(Command::Replay(args)) => replay::replay(&args),
         Some(Command::Report(args)) => report::report(&args, &gates),
         Some(Command::Explain(args)) => explain::explain(&args, &gates),

@@ -86,6 +86,11 @@ impl Kind {
 /// # Errors
 /// The input is bad, or the page cannot be written.
 pub(super) fn report(args: &ReportArgs, gates: &Gates) -> Result<Exit, Failure> {
+    write(args, gates, &mut output::stdout())
+}
+
+/// Like [`report`], with the messages going to `out`.
+pub(super) fn write(args: &ReportArgs, gates: &Gates, out: &mut dyn Write) -> Result<Exit, Failure> {
     let selection =
         Selection { named: args.run.as_deref(), cluster: &args.cluster, cut: &args.cut, changes: &args.changes };
     let (plan, source) = selection.run(args.seed, args.start_up_seed)?;
@@ -102,7 +107,6 @@ pub(super) fn report(args: &ReportArgs, gates: &Gates) -> Result<Exit, Failure> 
     let names = run.deployment().processes.iter().map(|process| process.name.clone());
     let mut metrics = OpenMetrics::new(Names::new(names));
     let (finished, checkpoints) = print::finish(run, &mut Tee(&mut collector, &mut metrics));
-    let mut out = output::stdout();
     let comparison = match &source {
         Source::Recording(file) => Some(Comparison::of(file, &finished, &checkpoints)),
         Source::Scenario(_) => None,

@@ -7,6 +7,7 @@ use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
 use crate::codec::{Codec, Endpoints};
+use crate::recovery::Health;
 use crate::tap::Tap;
 use crate::timeline::{Line, Timeline};
 
@@ -17,6 +18,7 @@ pub(crate) struct Clusters {
     /// The cluster of each process. Faults count as process 0, so the first cluster reports them.
     of_process: Vec<ClusterId>,
     pub(crate) tap: Tap,
+    pub(crate) health: Health,
 }
 
 #[derive(Debug)]
@@ -36,10 +38,12 @@ impl Clusters {
             name: if scenario.others.is_empty() { String::new() } else { scenario.cluster_name },
             reported_notes: 0,
         };
+        let processes = scenario.deployment().processes;
         Self {
             all: scenario.cluster_ids().map(|id| cluster(scenario.seen_from(id))).collect(),
-            of_process: scenario.deployment().processes.iter().map(|process| process.cluster).collect(),
+            of_process: processes.iter().map(|process| process.cluster).collect(),
             tap: Tap::default(),
+            health: Health::new(processes.iter().filter(|it| it.is_server()).map(|it| (it.id, it.cluster)).collect()),
         }
     }
 
@@ -59,6 +63,7 @@ impl Clusters {
             codec.observe(seen);
             timeline.observe(seen);
             self.tap.observe(seen);
+            self.health.observe(seen);
         }
     }
 

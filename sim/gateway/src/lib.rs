@@ -11,6 +11,8 @@ mod faults;
 #[cfg(feature = "server")]
 pub mod net;
 #[cfg(feature = "server")]
+mod recovery;
+#[cfg(feature = "server")]
 mod rejections;
 #[cfg(feature = "server")]
 pub mod security;

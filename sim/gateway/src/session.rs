@@ -21,6 +21,7 @@ use crate::clusters::{Cluster, Clusters};
 use crate::codec::authenticator::Authenticator;
 use crate::codec::{BadFrame, Call, Caller, Codec, Endpoints};
 use crate::faults;
+use crate::recovery::Unrecovered;
 use crate::rejections::Rejections;
 use crate::security::Security;
 use crate::tap::Tapped;
@@ -345,6 +346,26 @@ impl Session {
     /// Ends all active faults, and returns their ids.
     pub fn heal(&mut self) -> Vec<FaultId> {
         self.live.heal(&mut self.watchers.observer())
+    }
+
+    /// Ends the faults with these ids, which are separated by commas, and returns those that were active.
+    ///
+    /// # Errors
+    /// An id is not that of a fault.
+    pub fn heal_some(&mut self, ids: &str) -> Result<Vec<FaultId>, String> {
+        let find = |word: &str| {
+            let id =
+                word.parse().ok().map(FaultId).filter(|id| self.live.schedule().faults.iter().any(|it| it.id == *id));
+            id.ok_or_else(|| format!("faults={ids}: expected ids that /cut or /faults returned, such as 0,1"))
+        };
+        let ids: Vec<FaultId> = ids.split(',').map(find).collect::<Result<_, _>>()?;
+        Ok(live::heal(&mut self.live, &|id| ids.contains(&id), &mut self.watchers.observer()))
+    }
+
+    /// Checks whether the clusters have recovered, as far as the faults without a duration allow.
+    pub(crate) fn check_recovery(&self) -> Result<(), Unrecovered> {
+        let partitions = self.watchers.all.iter().map(|it| it.timeline.leaders().count() as u64).sum();
+        self.watchers.health.check(&self.live, partitions)
     }
 
     /// Describes the session: its time, active faults, stored bytes and partition leaders.

@@ -24,6 +24,10 @@ impl Server {
     fn start(dir: &Path, flags: &[&str]) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
         command.current_dir(dir).args(["serve", "--no-faults", "--format", "json"]).args(flags);
+        Self::spawn(&mut command)
+    }
+
+    fn spawn(command: &mut Command) -> Self {
         let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
         let mut output = BufReader::new(child.stdout.take().unwrap());
         let mut line = String::new();
@@ -122,6 +126,58 @@ fn a_session_follows_the_api_and_its_recording_replays_but_does_not_shrink() {
     for command in ["shrink", "odds"] {
         let refused = sim(dir.path(), &[command, "session.flt"]);
         assert!(refused.status.code() == Some(2) && errors(&refused).contains("depend on earlier responses"));
+    }
+}
+
+#[test]
+fn one_fault_can_be_healed_and_recovery_awaited() {
+    let dir = test_dir();
+    let server =
+        Server::start(dir.path(), &["three-zones", "--topic=orders:2", "--topic=a:1:3:cleanup.policy=compact"]);
+    let leaders = server.ok("GET /status", "")["leaders"].clone();
+    assert_eq!(Vec::from_iter(leaders.as_object().unwrap().keys()), ["orders-0", "orders-1", "a-0"]);
+    server.ok("POST /recover?timeout=0s", "");
+    server.ok("POST /cut?site=zone-a", "");
+    server.ok("POST /cut?site=zone-b&for=1h", "");
+    let (status, answer) = server.request("POST /recover?timeout=0s", "", "");
+    assert_eq!(
+        (status, &answer["error"]),
+        (504, &"the cluster did not recover within 0s: fault f1 has not ended".into())
+    );
+    assert_eq!(server.ok("POST /heal?faults=1", "")["faults"], serde_json::json!([1]));
+    assert_eq!(server.ok("GET /status", "")["faults"][0]["fault"], 0);
+    for line in ["POST /heal?faults=2", "POST /heal?faults=", "POST /recover?timeout=1", "POST /recover?faults=1"] {
+        assert_eq!(server.request(line, "", "").0, 400, "{line}");
+    }
+}
+
+#[test]
+fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure() {
+    // The test's result, whether a client connects, the flags, and then the exit status and the number of files.
+    let table: [(&str, bool, &[&str], i32, usize); 5] = [
+        ("passed\n", true, &[], 0, 0),
+        ("failed\n", true, &[], 0, 2),
+        ("", true, &[], 0, 2),
+        ("passed\n", false, &[], 1, 2),
+        ("passed\n", false, &["--fail-on=fail"], 0, 0),
+    ];
+    for (result, connects, flags, status, files) in table {
+        let dir = test_dir();
+        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+        command.current_dir(dir.path()).args(["serve", "--fixture=../a test[1.5]", "--site=zone-b"]).args(flags);
+        let mut server = Server::spawn(command.stdin(Stdio::piped()));
+        let own = &server.addresses["environment"]["KAFKA_BOOTSTRAP_SERVERS"];
+        assert_eq!(own, &server.addresses["sites"][1]["bootstrap_servers"]);
+        if connects {
+            assert_answers(&connect(server.broker("1")));
+        }
+        server.child.stdin.take().unwrap().write_all(result.as_bytes()).unwrap();
+        let printed = std::io::read_to_string(&mut server.output).unwrap();
+        assert_eq!(server.child.wait().unwrap().code(), Some(status), "{printed}");
+        assert_eq!(printed.starts_with("FAIL  no client connected"), status == 1, "{printed}");
+        let kept = Vec::from_iter(dir.path().join("faultline-failures").read_dir().into_iter().flatten().flatten());
+        assert_eq!(kept.len(), files, "{printed}");
+        assert!(kept.iter().all(|file| file.file_name().to_string_lossy().starts_with("a-test-1-5-")));
     }
 }
 
@@ -235,7 +291,12 @@ fn bad_arguments_are_refused_before_anything_is_served() {
     let dir = test_dir();
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = taken.local_addr().unwrap().port().to_string();
-    let table: [(&[&str], &str); 6] = [
+    let table: [(&[&str], &str); 11] = [
+        (&["--topic", "orders:0"], "expected NAME[:PARTITIONS"),
+        (&["--topic", "orders:1:9"], "9 replicas need 9 brokers"),
+        (&["--topic", "orders", "--topic", "orders"], "--topic: "),
+        (&["--topic", "orders:cleanup.policy=never"], "cleanup.policy"),
+        (&["--fixture", "test", "--fixture-protocol", "2"], "this build supports up to 1"),
         (&["--site", "londn"], "did you mean `london`?"),
         (&["--bind", "0.0.0.0"], "add --advertise"),
         (&["--port", &port], "cannot listen on 127.0.0.1:"),

@@ -4,10 +4,12 @@ use std::ffi::OsString;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Arg, Args, Command};
 use faultline_scenario::units::parse_size;
 
+use super::fixture::FixtureArgs;
 use super::security::SecurityArgs;
+use super::topics::{self, NewTopic};
 use crate::args::Format;
 use crate::cluster::ClusterArgs;
 use crate::cut::CutArgs;
@@ -21,7 +23,7 @@ const NETWORK: &str = "Addresses";
 #[derive(Debug, Args)]
 #[command(mut_arg("min_availability", |arg| arg.hide(true)))]
 #[command(mut_arg(ALLOW_KNOWN_BUGS, |arg| arg.hide(true)))]
-#[command(arg = crate::gate::max_lag())]
+#[command(arg = crate::gate::max_lag(), args = MoreArgs::all())]
 #[command(mut_arg("cut", |arg| arg.help(CUT)))]
 pub struct ServeArgs {
     /// A built-in scenario or a scenario file, for its cluster, topics and faults. Its simulated clients do not run.
@@ -85,6 +87,23 @@ pub struct ServeArgs {
     /// Limits on the impact.
     #[command(flatten)]
     pub gate: GateArgs,
+}
+
+/// The arguments that the released [`ServeArgs`] has no fields for.
+#[derive(Debug, Default, Args)]
+pub(crate) struct MoreArgs {
+    /// Create a topic before clients connect: `NAME[:PARTITIONS[:REPLICAS]][:KEY=VALUE...]`. Repeatable. Default: a
+    /// partition per broker, and the scenario's replication factor.
+    #[arg(long, value_name = "TOPIC", value_parser = topics::parse)]
+    pub(super) topic: Vec<NewTopic>,
+    #[command(flatten)]
+    pub(super) test: FixtureArgs,
+}
+
+impl MoreArgs {
+    fn all() -> Vec<Arg> {
+        Self::augment_args(Command::new("")).get_arguments().cloned().collect()
+    }
 }
 
 fn size(text: &str) -> Result<u64, String> {

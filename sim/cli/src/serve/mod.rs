@@ -2,7 +2,9 @@
 
 mod application;
 pub(crate) mod args;
+mod fixture;
 pub(crate) mod security;
+pub(crate) mod topics;
 
 use std::io::Write;
 use std::path::Path;
@@ -26,25 +28,29 @@ use faultline_types::time::Instant;
 use serde_json::{Value, json};
 
 use self::application::Application;
-use self::args::ServeArgs;
+use self::args::{MoreArgs, ServeArgs};
+use self::fixture::Fixture;
 use self::security::Credentials;
 use super::args::Format;
 use super::output::typed;
 use super::{Exit, Failure, output, recording, signal};
 
 const DEFAULT_SCENARIO: &str = "kraft-stretch-cluster";
+/// The default of `--fixture`, which survives the loss of any site.
+const TEST_SCENARIO: &str = "three-zones";
 
 /// Serves a session and prints its verdict.
 ///
 /// # Errors
 /// The input is invalid, a port cannot be opened, or the command cannot be started.
-pub(super) fn serve(args: &ServeArgs, gates: &Gates) -> Result<Exit, Failure> {
-    let served = choose(args)?;
+pub(super) fn serve(args: &ServeArgs, more: &MoreArgs, gates: &Gates) -> Result<Exit, Failure> {
+    let served = choose(args, more)?;
     let site = site(args, &served)?;
     let (options, credentials) = options(args, gates)?;
     let server = Server::bind(&served, options).map_err(|error| Failure::Input(error.to_string()))?;
     let addresses = server.addresses().clone();
-    let mut console = Console { args, interrupted: signal::with_hangup()?, application: None, error: None };
+    let fixture = Fixture::start(&more.test)?;
+    let mut console = Console { args, interrupted: signal::with_hangup()?, application: None, fixture, error: None };
     args.addresses.iter().try_for_each(|path| write_json(path, &addresses_json(&addresses, &credentials)))?;
     console.announce(&served, &addresses, &credentials, site);
     if let Some((program, arguments)) = args.command.split_first() {
@@ -56,6 +62,9 @@ pub(super) fn serve(args: &ServeArgs, gates: &Gates) -> Result<Exit, Failure> {
     let was_interrupted = console.interrupted.load(Ordering::Relaxed);
     let status = console.application.map(Application::finish).transpose()?;
     let verdict = Verdict::of(recording, args.seed, gates).map_err(|error| anyhow!(error))?;
+    if let Some(fixture) = console.fixture {
+        return fixture.finish(args, gates, &verdict);
+    }
     let exit = match (verdict.report.answer.status, status) {
         // Ctrl-C is the normal end of a session without a command.
         (_, Some(_)) if was_interrupted => Exit::Interrupted,
@@ -66,16 +75,18 @@ pub(super) fn serve(args: &ServeArgs, gates: &Gates) -> Result<Exit, Failure> {
     report(args, &verdict, status, exit)
 }
 
-fn choose(args: &ServeArgs) -> Result<Served, Failure> {
-    let mut chosen =
-        args.cluster.choose_with_wan(args.scenario.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
+fn choose(args: &ServeArgs, more: &MoreArgs) -> Result<Served, Failure> {
+    let is_test = more.test.fixture.is_some();
+    let default = if is_test { TEST_SCENARIO } else { DEFAULT_SCENARIO };
+    let mut chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), default, args.cut.cut.is_some())?;
     crate::guests::refuse(&chosen.scenario, "serve", "its clients run outside the simulation; use `run`")?;
     // Expectations are dropped in any case, so the cut's remark about them is not wanted.
     let mut scenario = args.cut.apply(chosen.scenario, &mut Vec::new())?;
-    if args.no_faults {
+    if args.no_faults || is_test && args.cut.cut.is_none() {
         (scenario.faults, scenario.chaos, scenario.rollback) = Default::default();
     }
-    let served = scenario.for_applications(args.seed).map_err(Failure::Input)?;
+    let mut served = scenario.for_applications(args.seed).map_err(Failure::Input)?;
+    topics::add(&mut served.scenario, &more.topic, "--topic")?;
     chosen.remarks.extend(served.remarks.iter().cloned());
     chosen.remarks.iter().filter(|_| !args.quiet).for_each(output::print_stderr);
     Ok(served)
@@ -141,6 +152,7 @@ struct Console<'a> {
     args: &'a ServeArgs,
     interrupted: Arc<AtomicBool>,
     application: Option<Application>,
+    fixture: Option<Fixture>,
     error: Option<std::io::Error>,
 }
 
@@ -157,6 +169,12 @@ impl Console<'_> {
     }
 
     fn announce(&self, served: &Served, addresses: &Addresses, credentials: &Credentials, site: usize) {
+        if self.fixture.is_some() {
+            let variables = [addresses.variables(site), credentials.variables.clone()].concat();
+            let mut json = addresses_json(addresses, credentials);
+            json["environment"] = variables.into_iter().collect();
+            return self.print(typed("addresses", json));
+        }
         if self.args.format == Format::Json {
             return self.print(typed("addresses", addresses_json(addresses, credentials)));
         }
@@ -186,7 +204,7 @@ impl Console<'_> {
 impl Control for Console<'_> {
     fn show(&mut self, line: &Line) {
         match self.args.format {
-            _ if self.args.quiet => {}
+            _ if self.args.quiet || self.fixture.is_some() => {}
             Format::Json => self.print(typed("live", json!(line))),
             Format::Text => {
                 let at = text::moment(Instant::ZERO + line.after, Instant::ZERO);
@@ -197,7 +215,9 @@ impl Control for Console<'_> {
 
     fn should_stop(&mut self) -> bool {
         let is_interrupted = self.interrupted.load(Ordering::Relaxed);
-        let Some(application) = &mut self.application else { return is_interrupted };
+        let Some(application) = &mut self.application else {
+            return is_interrupted || self.fixture.as_ref().is_some_and(Fixture::has_ended);
+        };
         // Keep serving while the command shuts down, so that it can flush its records and leave its group.
         let terminated = if is_interrupted { application.terminate() } else { Ok(()) };
         let status = terminated.and_then(|()| application.status());

@@ -8,6 +8,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use faultline_report::report::gates::Gates;
+use faultline_scenario::units::{parse_span, show_span};
+use faultline_types::time::Span;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Incoming;
 use hyper::header::{CONTENT_TYPE, HOST, HeaderMap, HeaderValue, ORIGIN};
@@ -20,11 +22,15 @@ use tokio::net::TcpListener;
 use tokio::sync::{mpsc, oneshot};
 
 use super::Event;
+use crate::recovery::Unrecovered;
 use crate::session::Session;
 use crate::verdict::Verdict;
 
 const MAX_BODY: usize = 64 << 10;
-const ROUTES: &str = "GET /addresses, GET /status, GET /verdict, POST /cut, POST /faults, POST /heal and POST /stop";
+const ROUTES: &str = "GET /addresses, GET /status, GET /verdict, POST /cut, POST /faults, POST /heal, \
+                      POST /recover and POST /stop";
+/// The default `timeout` of `/recover`. TCP may retransmit 120 s late.
+const RECOVERY_TIMEOUT: Span = Span::from_secs(180);
 
 type Failure = (StatusCode, String);
 
@@ -75,10 +81,13 @@ impl Api {
         let path = head.uri.path();
         let mut query: BTreeMap<String, String> =
             form_urlencoded::parse(head.uri.query().unwrap_or_default().as_bytes()).into_owned().collect();
-        let (site, duration) = if path == "/cut" { (query.remove("site"), query.remove("for")) } else { (None, None) };
+        let mut parameter = |of: &str, name: &str| if path == of { query.remove(name) } else { None };
+        let (site, duration) = (parameter("/cut", "site"), parameter("/cut", "for"));
+        let (ids, timeout) = (parameter("/heal", "faults"), parameter("/recover", "timeout"));
         // Ignoring a misplaced argument would inject another fault than the user means.
         if let Some(name) = query.keys().next() {
-            return Err(bad(format!("unknown parameter `{name}`; only /cut has parameters, `site` and `for`")));
+            let valid = "/cut takes `site` and `for`, /heal takes `faults`, and /recover takes `timeout`";
+            return Err(bad(format!("unknown parameter `{name}`; {valid}")));
         }
         if path == "/cut" && !body.is_empty() {
             return Err(bad("/cut takes its arguments in the URL, as in /cut?site=frankfurt&for=20s".to_owned()));
@@ -92,7 +101,11 @@ impl Api {
                 faults(self.ask(true, move |session| session.cut(site.as_deref(), duration.as_deref())).await?)
             }
             (&Method::POST, "/faults") => faults(self.ask(true, move |session| session.fault(&body)).await?),
-            (&Method::POST, "/heal") => faults(Ok(self.ask(false, Session::heal).await?)),
+            (&Method::POST, "/heal") => faults(match ids {
+                Some(ids) => self.ask(false, move |session| session.heal_some(&ids)).await?,
+                None => Ok(self.ask(false, Session::heal).await?),
+            }),
+            (&Method::POST, "/recover") => self.recover(timeout.as_deref()).await,
             (&Method::POST, "/stop") => self.events.send(Event::Stop).await.map(|()| json!({})).map_err(|_| ended()),
             _ => Err((StatusCode::NOT_FOUND, format!("no route for {method} {path}; the routes are {ROUTES}"))),
         }
@@ -109,6 +122,23 @@ impl Api {
         let action = Box::new(move |session: &mut Session| drop(reply.send(action(session))));
         self.events.send(Event::Api { begins, action }).await.map_err(|_| ended())?;
         answer.await.map_err(|_| ended())
+    }
+
+    /// Waits until the clusters have recovered.
+    async fn recover(&self, timeout: Option<&str>) -> Result<Value, Failure> {
+        let invalid = |text| bad(format!("timeout={text}: expected a duration with a unit, such as 60s"));
+        let timeout = timeout.map_or(Ok(RECOVERY_TIMEOUT), |text| parse_span(text).ok_or_else(|| invalid(text)))?;
+        let began = self.ask(true, |session| session.elapsed()).await?;
+        loop {
+            let (now, result) = self.ask(false, |session| (session.elapsed(), session.check_recovery())).await?;
+            let Err(Unrecovered { why, retry_in }) = result else { return Ok(json!({"waited_ns": now - began})) };
+            let left = timeout.saturating_sub(now - began);
+            if left == Span::ZERO {
+                let text = format!("the cluster did not recover within {}: {why}", show_span(timeout));
+                return Err((StatusCode::GATEWAY_TIMEOUT, text));
+            }
+            tokio::time::sleep(Duration::from_nanos(retry_in.min(left).as_ns())).await;
+        }
     }
 
     /// Replays the session so far on another thread, while the session continues.

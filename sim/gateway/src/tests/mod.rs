@@ -12,6 +12,7 @@ mod groups;
 mod journal;
 mod producers;
 mod records;
+mod recovery;
 mod requests;
 mod runbooks;
 mod sasl;

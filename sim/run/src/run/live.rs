@@ -187,18 +187,7 @@ impl LiveRun {
 
     /// Ends all active faults, and returns their ids.
     pub fn heal(&mut self, watcher: &mut dyn Observer) -> Vec<FaultId> {
-        let mut healed = Vec::new();
-        for index in 0..self.schedule.faults.len() {
-            let fault = &mut self.schedule.faults[index];
-            let elapsed = self.run.now() - self.run.start();
-            if is_active(fault, elapsed) {
-                fault.duration = elapsed + TICK - fault.at;
-                healed.push(fault.id);
-                self.run.injector.shorten(index, fault.duration);
-                self.advance_to(self.run.now() + TICK, watcher);
-            }
-        }
-        healed
+        heal(self, &|_| true, watcher)
     }
 
     /// Returns the session as if it ended now: temporary faults end, and faults that have not begun are dropped.
@@ -234,6 +223,22 @@ pub fn reachability(live: &LiveRun, from: HostId, cluster: ClusterId, broker: Br
         true => Reachability::Refused,
         false => Reachability::Silent,
     }
+}
+
+/// Like [`LiveRun::heal`], for the chosen faults only.
+pub fn heal(live: &mut LiveRun, is_chosen: &dyn Fn(FaultId) -> bool, watcher: &mut dyn Observer) -> Vec<FaultId> {
+    let mut healed = Vec::new();
+    for index in 0..live.schedule.faults.len() {
+        let fault = &mut live.schedule.faults[index];
+        let elapsed = live.run.now() - live.run.start();
+        if is_active(fault, elapsed) && is_chosen(fault.id) {
+            fault.duration = elapsed + TICK - fault.at;
+            healed.push(fault.id);
+            live.run.injector.shorten(index, fault.duration);
+            live.advance_to(live.run.now() + TICK, watcher);
+        }
+    }
+    healed
 }
 
 /// Returns the number of actions in the journal, including the compressed ones.

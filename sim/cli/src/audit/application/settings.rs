@@ -12,7 +12,6 @@ use faultline_harness::plan::{self, Case, Goal, Input, Settings};
 use faultline_scenario::Scenario;
 use faultline_scenario::nearest::{self, after_hint};
 use faultline_scenario::units::show_span;
-use faultline_scenario::workload::TopicSpec;
 use faultline_types::time::Span;
 
 use super::ApplicationArgs;
@@ -20,6 +19,7 @@ use crate::audit::capacity::LoadArgs;
 use crate::audit::{AuditArgs, MoreArgs};
 use crate::changes::Changes;
 use crate::serve::security::Credentials;
+use crate::serve::topics::{self, NewTopic};
 use crate::{Failure, gate, output, repeat};
 
 const DEFAULT_RATE: u32 = 10;
@@ -145,28 +145,21 @@ fn find<'a, T>(flag: &str, wanted: &str, all: &'a [(String, T)]) -> Result<&'a T
 /// Adds the input and output topics that the scenario lacks. By default each broker leads one of their partitions, and
 /// each instance can get one.
 fn input(scenario: &mut Scenario, name: &String, changes: &Changes, own: &ApplicationArgs) -> Result<Input, Failure> {
-    let workload = &scenario.workload;
     let brokers = scenario.cluster.kafka.initial_brokers().count() as u16;
-    let spec = |name: String, partitions| TopicSpec {
-        name,
-        partitions,
-        replication_factor: workload.replication_factor,
-        assignment: Vec::new(),
-        properties: Default::default(),
-    };
-    // Unnamed topics exist only for the simulated clients.
-    let mut topics = workload.named_topics.clone();
+    let partitions = Some(changes.partitions.unwrap_or(brokers.max(own.instances.into())));
+    let mut added: Vec<NewTopic> = Vec::new();
     for name in [name].into_iter().chain(&own.output_topic) {
-        if topics.iter().all(|topic| topic.name != *name) {
-            topics.push(spec(name.clone(), changes.partitions.unwrap_or(brokers.max(own.instances.into()))));
-        } else if changes.partitions.is_some() && workload.named_topics.iter().any(|topic| topic.name == *name) {
+        let is_defined = scenario.workload.named_topics.iter().any(|topic| topic.name == *name);
+        if is_defined && changes.partitions.is_some() {
             return Err(Failure::Input(format!(
                 "--partitions: the scenario defines the topic {name}; change it there"
             )));
         }
+        if !is_defined && added.iter().all(|topic| topic.name != *name) {
+            added.push(NewTopic { name: name.clone(), partitions, ..NewTopic::default() });
+        }
     }
-    scenario.workload.set_topics(topics);
-    crate::plan::read_back(scenario, "the input and output topics are invalid")?;
+    topics::add(scenario, &added, "the input and output topics are invalid")?;
     let workload = &scenario.workload;
     Ok(Input {
         topic: workload
