@@ -120,11 +120,11 @@ fn completions_and_man_pages_cover_the_commands() {
 #[test]
 fn the_guides_tests_are_the_examples_that_run() {
     let read = |path: &str| fs::read_to_string(root().join(path)).expect("the file is text");
-    let guide = read("docs/guides/applications.md");
+    let guide = read("docs/guides/tests.md");
     let examples = [
-        ("python", "pytest/test_wan_cut.py"),
-        ("java", "junit/src/test/java/WanCutTest.java"),
-        ("go", "go/wan_cut_test.go"),
+        ("python", "pytest/test_orders.py"),
+        ("java", "spring/src/test/java/shop/OrdersTest.java"),
+        ("go", "go/orders_test.go"),
     ];
     for (language, path) in examples {
         let shown = blocks(&guide, language).next().expect("the guide has a test in this language");

@@ -154,7 +154,8 @@ fn one_fault_can_be_healed_and_recovery_awaited() {
 #[test]
 fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure() {
     // The test's result, whether a client connects, the flags, and then the exit status and the number of files.
-    let table: [(&str, bool, &[&str], i32, usize); 5] = [
+    let table: [(&str, bool, &[&str], i32, usize); 6] = [
+        ("skipped\n", false, &[], 0, 0),
         ("passed\n", true, &[], 0, 0),
         ("failed\n", true, &[], 0, 2),
         ("", true, &[], 0, 2),

@@ -48,22 +48,35 @@ fn protocol(text: &str) -> Result<u32, String> {
 pub(super) struct Fixture {
     /// The path of the files for a failure, without an extension.
     stem: PathBuf,
-    /// Whether the test's own code has passed; empty while it runs.
-    has_passed: Arc<OnceLock<bool>>,
+    /// Empty while the test runs.
+    ending: Arc<OnceLock<Ending>>,
+}
+
+/// The result of a test's own code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Ending {
+    Passed,
+    Skipped,
+    /// It has failed, or its process has died.
+    Failed,
 }
 
 impl Fixture {
     /// Begins to wait for the end of the test; `None` without `--fixture`.
     pub(super) fn start(args: &FixtureArgs) -> io::Result<Option<Self>> {
         let Some(name) = &args.fixture else { return Ok(None) };
-        let has_passed = Arc::new(OnceLock::new());
-        let result = Arc::clone(&has_passed);
+        let ending = Arc::new(OnceLock::new());
+        let reported = Arc::clone(&ending);
         // The system closes the pipe however the parent ends.
         #[expect(clippy::disallowed_methods, reason = "standard input can only be read by blocking")]
         std::thread::spawn(move || {
             let mut line = String::new();
-            let is_read = io::stdin().lock().take(100).read_line(&mut line).is_ok();
-            result.get_or_init(|| is_read && line.trim() == "passed");
+            let read = io::stdin().lock().take(100).read_line(&mut line);
+            reported.get_or_init(|| match read.map(|_| line.trim()) {
+                Ok("passed") => Ending::Passed,
+                Ok("skipped") => Ending::Skipped,
+                _ => Ending::Failed,
+            });
         });
         let mut checksum = flate2::Crc::new();
         checksum.update(name.as_bytes());
@@ -72,15 +85,18 @@ impl Fixture {
         let name = Vec::from_iter(words).join("-");
         let short = name[name.len().saturating_sub(MAX_NAME)..].trim_start_matches('-');
         let stem = std::path::absolute(args.out_dir.join(format!("{short}-{:08x}", checksum.sum())))?;
-        Ok(Some(Self { stem, has_passed }))
+        Ok(Some(Self { stem, ending }))
     }
 
     pub(super) fn has_ended(&self) -> bool {
-        self.has_passed.get().is_some()
+        self.ending.get().is_some()
     }
 
     /// Prints the verdict, and keeps the replay file and the HTML report if it or the test has failed.
     pub(super) fn finish(&self, args: &ServeArgs, gates: &Gates, result: &Verdict) -> Result<Exit, Failure> {
+        if self.ending.get() == Some(&Ending::Skipped) {
+            return Ok(Exit::Clean);
+        }
         let answer = &result.report.answer;
         let objection = objection(args, result).filter(|_| !gates.rejects(answer.status));
         let is_rejected = objection.is_some() || gates.rejects(answer.status);
@@ -90,7 +106,7 @@ impl Fixture {
         }
         write!(out, "{}", verdict::text(answer, &result.finished.judgement, args.verbose))?;
         let mut written = Vec::from_iter(args.result.iter().map(|path| super::write_json(path, &result.json())));
-        if is_rejected || self.has_passed.get() != Some(&true) {
+        if is_rejected || self.ending.get() != Some(&Ending::Passed) {
             written.push(self.keep(result, gates, &mut out));
         }
         out.flush()?;
