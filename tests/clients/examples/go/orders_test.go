@@ -1,0 +1,52 @@
+package example
+
+import (
+	"os"
+	"testing"
+
+	"faultline"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// newProducer stands for the code under test.
+func newProducer(t *testing.T, brokers []string) *kgo.Client {
+	options := []kgo.Opt{kgo.SeedBrokers(brokers...), kgo.RecordPartitioner(kgo.ManualPartitioner())}
+	if os.Getenv("ACKS") == "1" {
+		options = append(options, kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
+	}
+	producer, err := kgo.NewClient(options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(producer.Close)
+	return producer
+}
+
+// sendOrders writes to every partition, without waiting.
+func sendOrders(t *testing.T, producer *kgo.Client) {
+	for partition := range int32(3) {
+		producer.Produce(t.Context(), &kgo.Record{Topic: "orders", Partition: partition}, func(_ *kgo.Record, err error) {
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func flush(t *testing.T, producer *kgo.Client) {
+	if err := producer.Flush(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestNoAcknowledgedOrderIsLost(t *testing.T) {
+	kafka := faultline.Start(t, faultline.Options{Topics: []string{"orders"}, Site: "zone-b"})
+	producer := newProducer(t, kafka.Brokers())
+	sendOrders(t, producer)
+	flush(t, producer)
+	heal := kafka.Isolate("zone-b")
+	sendOrders(t, producer)
+	kafka.AwaitRecovery()
+	heal()
+	flush(t, producer)
+}

@@ -1,0 +1,7 @@
+package shop;
+
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+
+/** Stands for the application under test. */
+@SpringBootApplication
+public class Shop {}
