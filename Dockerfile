@@ -5,10 +5,10 @@ WORKDIR /source
 COPY . .
 RUN git rev-parse --verify HEAD \
     || { echo "Build the image in a clone, not in a linked worktree or a source archive." >&2; exit 1; }
-RUN CARGO_PROFILE_RELEASE_DEBUG=0 cargo build --release --locked -p sim
+RUN cargo build --profile dist --locked -p sim
 
 FROM gcr.io/distroless/cc-debian12:nonroot
-COPY --from=build /source/target/release/sim /source/target/release/faultline /usr/local/bin/
+COPY --from=build /source/target/dist/sim /source/target/dist/faultline /usr/local/bin/
 COPY LICENSE-APACHE LICENSE-MIT /usr/share/doc/faultline/
 USER 65532:65532
 ENTRYPOINT ["sim"]

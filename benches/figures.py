@@ -2,7 +2,7 @@
 """Measure the manual's tables and retake its screenshot.
 
 Each table replaces the text between `<!-- NAME -->` and `<!-- end of NAME -->` in its page, and names the build and
-the hardware that produced it. Pass a release build. All parts take about 30 minutes on 2 cores.
+the hardware that produced it. Pass a `dist` build. All parts take about 30 minutes on 2 cores.
 """
 
 import argparse
@@ -506,7 +506,7 @@ PARTS: dict[str, Callable[[Session], None]] = {
 def main() -> int:
     """Run the selected parts and return the exit status."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("sim", type=Path, help="the program to measure, such as target/release/sim")
+    parser.add_argument("sim", type=Path, help="the program to measure, such as target/dist/sim")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
     parser.add_argument("--within", type=int, default=4096, metavar="N", help="schedules per search (default: 4096)")
     parser.add_argument("--quick", action="store_true", help="test this script: tiny sizes, written to target/figures")

@@ -1,4 +1,4 @@
-# Publishes binaries and a container image for each tag that starts with `v`.
+# Publishes binaries, wheels, the JUnit extension and a container image for each tag that starts with `v`.
 name: release
 
 on:
@@ -9,7 +9,6 @@ permissions:
   contents: read
 
 env:
-  CARGO_PROFILE_RELEASE_DEBUG: "0"
   # The same as in the Dockerfile.
   RUSTUP_TOOLCHAIN: "1.93"
   # Every build runs these seeds, and nothing is released unless all agree on the build name and the fingerprint.
@@ -43,9 +42,9 @@ jobs:
       - name: Build
         run: |
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target "$TARGET"
-          cargo build --release --locked -p sim --target "$TARGET"
+          cargo build --profile dist --locked -p sim --target "$TARGET"
           mkdir dist
-          cp LICENSE-APACHE LICENSE-MIT "target/$TARGET/release/"{sim,faultline} dist
+          cp LICENSE-APACHE LICENSE-MIT "target/$TARGET/dist/"{sim,faultline} dist
           tar -czf "faultline-$TARGET.tar.gz" -C dist sim faultline LICENSE-APACHE LICENSE-MIT
       - name: Run the campaign
         run: dist/sim fuzz --seeds "$SEEDS" --json "$TARGET.json"
@@ -55,6 +54,48 @@ jobs:
           path: |
             faultline-${{ matrix.target }}.tar.gz
             ${{ matrix.target }}.json
+
+  wheels:
+    strategy:
+      matrix:
+        include:
+          # Zig links against glibc 2.17, so that the wheel runs on older distributions too.
+          - {runner: ubuntu-24.04, name: linux-x86_64, flags: --zig --compatibility manylinux2014}
+          - {runner: ubuntu-24.04-arm, name: linux-aarch64, flags: --zig --compatibility manylinux2014}
+          - {runner: macos-15-intel, name: macos-x86_64, flags: ""}
+          - {runner: macos-15, name: macos-aarch64, flags: ""}
+    runs-on: ${{ matrix.runner }}
+    env:
+      NAME: ${{ matrix.name }}
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - uses: actions/setup-python@v5
+        with: {python-version: "3.12"}
+      - name: Build
+        run: |
+          rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+          pip install -r .ci/wheel-requirements.txt
+          maturin build --profile dist --out . ${{ matrix.flags }}
+      - name: Run the campaign
+        run: |
+          pip install ./*.whl
+          faultline fuzz --seeds "$SEEDS" --json "wheel-$NAME.json"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: wheel-${{ matrix.name }}
+          path: |
+            *.whl
+            wheel-${{ matrix.name }}.json
+
+  junit:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - run: mvn -B -f sim/fixtures/junit package
+      - uses: actions/upload-artifact@v4
+        with: {name: junit, path: sim/fixtures/junit/target/*.jar}
 
   images:
     strategy:
@@ -84,7 +125,7 @@ jobs:
           path: image-${{ matrix.arch }}.*
 
   publish:
-    needs: [binaries, images]
+    needs: [binaries, wheels, junit, images]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -112,5 +153,6 @@ jobs:
           echo "IMAGE=$image" >> "$GITHUB_ENV"
       - name: Create the release
         run: |
-          sha256sum faultline-*.tar.gz > SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "Container image: $IMAGE" faultline-*.tar.gz SHA256SUMS
+          sha256sum faultline-*.tar.gz ./*.whl ./*.jar > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "Container image: $IMAGE" \
+            faultline-*.tar.gz ./*.whl ./*.jar SHA256SUMS

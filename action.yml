@@ -1,0 +1,64 @@
+name: Faultline
+description: Audits or fuzzes the Kafka clusters that a checkout describes, and writes the result to the job summary.
+
+inputs:
+  command:
+    description: "`audit` or `fuzz`."
+    default: audit
+  clusters:
+    description: One cluster per line, as the directories, files or patterns of its configuration.
+    default: ""
+  scenarios:
+    description: One scenario file per line.
+    default: ""
+  flags:
+    description: Further flags. For `fuzz`, they replace the default budget, gates and seeds.
+    default: ""
+  bin:
+    description: The path of an installed `sim`. By default the action builds its own version once, and caches it.
+    default: ""
+  artifact:
+    description: The name under which HTML reports and replay files are uploaded. It must be unique within a run.
+    default: faultline
+
+runs:
+  using: composite
+  steps:
+    - id: source
+      if: inputs.bin == ''
+      shell: bash
+      working-directory: ${{ github.action_path }}
+      run: |
+        hash=$(find Cargo.toml Cargo.lock models replay scenarios sim -type f -print0 | sort -z | xargs -0 cat | git hash-object --stdin)
+        echo "hash=$hash" >> "$GITHUB_OUTPUT"
+    - id: cache
+      if: inputs.bin == ''
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ runner.temp }}/faultline
+        key: faultline-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
+    - if: inputs.bin == '' && steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      working-directory: ${{ github.action_path }}
+      run: cargo install --locked --path sim --root "$RUNNER_TEMP/faultline"
+    # Saved at once, because a job whose audit fails would not save it at its end.
+    - if: inputs.bin == '' && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ runner.temp }}/faultline
+        key: ${{ steps.cache.outputs.cache-primary-key }}
+    - shell: bash
+      env:
+        INPUT_BIN: ${{ inputs.bin || format('{0}/faultline/bin/sim', runner.temp) }}
+        INPUT_COMMAND: ${{ inputs.command }}
+        INPUT_CLUSTERS: ${{ inputs.clusters }}
+        INPUT_SCENARIOS: ${{ inputs.scenarios }}
+        INPUT_FLAGS: ${{ inputs.flags }}
+        REPORTS: ${{ runner.temp }}/faultline-reports/${{ inputs.artifact }}
+      run: python3 "$GITHUB_ACTION_PATH/sim/action/run.py"
+    - if: ${{ !cancelled() }}
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.artifact }}
+        path: ${{ runner.temp }}/faultline-reports/${{ inputs.artifact }}
+        if-no-files-found: ignore
