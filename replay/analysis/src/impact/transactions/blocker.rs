@@ -85,7 +85,9 @@ impl Situation<'_> {
                 Some(reason) if txn.decision.is_some() => Blocker::Write(partition, reason),
                 _ => Blocker::Hanging,
             },
-            Some(TxnState::Prepare(_)) => self.markers(&txn.id, &[partition]),
+            Some(TxnState::Prepare(_)) => {
+                self.blocked_marker(&txn.id, partition).unwrap_or_else(|| self.markers(&txn.id, &[partition]))
+            }
             // The partition has lost the marker, and the coordinator's open transaction is a later one.
             Some(_) if txn.decision.is_some() => Blocker::Hanging,
             Some(_) => match self.diagnosis.absence(txn.producer) {
@@ -147,6 +149,16 @@ impl Situation<'_> {
         let log = self.log_of(id);
         let cut_off = || Some(Blocker::CutOff(self.diagnosis.outage(producer, self.leader(log)?)?.chain()));
         self.leader_blocked(log).map(|reason| Blocker::Coordinator(log, reason)).or_else(cut_off)
+    }
+
+    /// Returns the reason why a working coordinator cannot write a marker, if the partition's leader is down. The
+    /// coordinator needs its own log again only after the markers.
+    fn blocked_marker(&self, id: &TransactionalId, partition: TopicPartition) -> Option<Blocker> {
+        let coordinator = self.leader(self.log_of(id)).filter(|it| self.diagnosis.has_session(*it))?;
+        let is_working = self.diagnosis.absence(coordinator).is_none()
+            && self.leader(partition).is_some_and(|leader| self.diagnosis.absence(leader).is_some());
+        let reason = self.blocked(coordinator, partition).filter(|_| is_working)?;
+        Some(Blocker::Markers(coordinator, Some((partition, reason))))
     }
 
     fn markers(&self, id: &TransactionalId, partitions: &[TopicPartition]) -> Blocker {
