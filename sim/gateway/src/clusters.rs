@@ -2,7 +2,9 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::applications::qualified;
-use faultline_types::id::{ClusterId, Topic};
+use faultline_types::id::{ClusterId, Group, Topic};
+use faultline_types::kafka::group::offsets_partition;
+use faultline_types::kafka::transaction::TransactionalId;
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
@@ -108,6 +110,17 @@ impl Cluster {
             line.text = format!("{}: {}", self.name, line.text);
         }
         lines
+    }
+
+    /// Returns the process that coordinates a real client's group or transactional id. `scenario` is this cluster's.
+    pub(crate) fn coordinator(&self, scenario: &Scenario, name: &str) -> Option<&str> {
+        let topic = self.codec.topic_of_coordinator(name)?;
+        let count = scenario.partitions_of(topic).into();
+        let partition = match topic {
+            Topic::CONSUMER_OFFSETS => offsets_partition(&Group(name.into()), count),
+            _ => TransactionalId(name.into()).partition(count),
+        };
+        self.timeline.leaders().find(|(led, _)| *led == partition).map(|(_, leader)| leader)
     }
 
     /// Lists the first `initial` topics and those that clients added, each with its number of partitions.

@@ -31,15 +31,18 @@ pub(crate) fn cut(scenario: &Scenario, site: Option<&str>, duration: Option<&str
 }
 
 /// Parses one entry of a scenario's `schedule.faults`, written in JSON. `topics` lists a cluster's topics with their
-/// partition counts, in the order of their numbers. `seed` makes any random choice.
+/// partition counts, in the order of their numbers. `coordinator` names the process that coordinates a group or a
+/// transactional id. `seed` makes any random choice.
 pub(crate) fn parse(
     scenario: &Scenario,
     topics: impl Fn(ClusterId) -> Vec<(String, u16)>,
+    coordinator: &dyn Fn(&str) -> Option<String>,
     body: &[u8],
     seed: u64,
 ) -> Result<Vec<Timed>, String> {
     const EXAMPLE: &str = r#"expected a JSON object such as {"fault": "kill", "process": "broker1", "for": "10s"}"#;
-    let parsed: Value = serde_json::from_slice(body).map_err(|error| format!("{error}; {EXAMPLE}"))?;
+    let mut parsed: Value = serde_json::from_slice(body).map_err(|error| format!("{error}; {EXAMPLE}"))?;
+    name_coordinators(&mut parsed, coordinator)?;
     let mut fault = parsed.as_object().filter(|it| it.contains_key("fault")).cloned().ok_or(EXAMPLE)?;
     if fault.insert("at".to_owned(), json!("0s")).is_some() {
         return Err("a fault begins at once; leave out `at`".to_owned());
@@ -75,6 +78,21 @@ pub(crate) fn parse(
     Ok(faults
         .map(|timed| Timed { duration: if is_open_ended { OPEN_ENDED } else { timed.duration }, ..timed })
         .collect())
+}
+
+/// Replaces each `coordinator-of NAME`, since a scenario knows only the groups and ids of simulated clients.
+fn name_coordinators(value: &mut Value, coordinator: &dyn Fn(&str) -> Option<String>) -> Result<(), String> {
+    match value {
+        Value::Array(values) => values.iter_mut().try_for_each(|it| name_coordinators(it, coordinator)),
+        Value::Object(fields) => fields.values_mut().try_for_each(|it| name_coordinators(it, coordinator)),
+        Value::String(text) => {
+            let Some((before, name)) = text.split_once("coordinator-of ") else { return Ok(()) };
+            let unknown = || format!("no client has found a coordinator for the group or transactional id `{name}`");
+            *text = before.to_owned() + &coordinator(name.trim()).ok_or_else(unknown)?;
+            Ok(())
+        }
+        _ => Ok(()),
+    }
 }
 
 /// The longest duration that a request may state.

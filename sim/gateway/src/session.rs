@@ -333,7 +333,11 @@ impl Session {
             self.watchers.all[usize::from(id.0)].topics(topic_names(&self.scenario().seen_from(id)).len())
         };
         let seed = self.seed.wrapping_add(self.live.schedule().faults.len() as u64);
-        faults::parse(self.scenario(), topics, json, seed).map(|faults| self.inject(faults))
+        let coordinator = |name: &str| {
+            let mut clusters = self.scenario().cluster_ids().zip(&self.watchers.all);
+            clusters.find_map(|(id, it)| it.coordinator(&self.scenario().seen_from(id), name).map(str::to_owned))
+        };
+        faults::parse(self.scenario(), topics, &coordinator, json, seed).map(|faults| self.inject(faults))
     }
 
     /// Begins faults now, whatever their `at` says.

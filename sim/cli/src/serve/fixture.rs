@@ -27,7 +27,7 @@ pub(crate) struct FixtureArgs {
     /// Serve a healthy cluster to the test with this name. The session ends with the first line of standard input, or
     /// with the parent process. Lost records, stopped clients and the like then fail it, unless you give `--fail-on`.
     #[arg(long, value_name = "TEST", allow_hyphen_values = true, help_heading = HEADING)]
-    #[arg(conflicts_with_all = ["command", "format", "record"])]
+    #[arg(conflicts_with_all = ["command", "format"])]
     pub(super) fixture: Option<String>,
     /// The version of the protocol that the fixture needs.
     #[arg(long, value_name = "N", requires = "fixture", value_parser = protocol, help_heading = HEADING)]
@@ -106,6 +106,8 @@ impl Fixture {
         }
         write!(out, "{}", verdict::text(answer, &result.finished.judgement, args.verbose))?;
         let mut written = Vec::from_iter(args.result.iter().map(|path| super::write_json(path, &result.json())));
+        let record = |path: &PathBuf| faultline_record::file::write(path, &result.record);
+        written.extend(args.record.iter().map(|path| record(path).map_err(|error| Failure::Input(error.to_string()))));
         if is_rejected || self.ending.get() != Some(&Ending::Passed) {
             written.push(self.keep(result, gates, &mut out));
         }

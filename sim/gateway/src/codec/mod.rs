@@ -181,6 +181,8 @@ pub struct Codec {
     /// The last topic id that was assigned; 0 until a topic has been deleted.
     last_topic_id: u32,
     groups: api::groups::Groups,
+    /// Checksums of the names whose coordinator clients have looked up, with the internal topic that stores them.
+    coordinated: BTreeMap<u32, Topic>,
     store: Store,
     mirrored: Mirrored,
     fetch_sessions: FetchSessions,
@@ -213,6 +215,7 @@ impl Codec {
             partitions: BTreeMap::new(),
             last_topic_id: 0,
             groups: api::groups::Groups::default(),
+            coordinated: BTreeMap::new(),
             store: Store::default(),
             mirrored: Mirrored::new(scenario),
             retries: Retries::in_cluster(scenario.cluster_id),
@@ -308,6 +311,11 @@ impl Codec {
             (Observation::Reconfigured { config, .. }, Some((file, _))) => *file = Arc::clone(config),
             _ => {}
         }
+    }
+
+    /// Returns the internal topic that stores a group or a transactional id, if a client has used that name.
+    pub fn topic_of_coordinator(&self, name: &str) -> Option<Topic> {
+        self.coordinated.get(&crc32c::crc32c(name.as_bytes())).copied()
     }
 
     /// Returns the bytes of records, group metadata and commit metadata that are stored.

@@ -371,3 +371,39 @@ fn an_open_transaction_does_not_bring_back_the_offset_of_a_deleted_topic() {
     client.end(&mut rig, true);
     assert_eq!(rig.call(group, 7, &offset_fetch(7)).topics[0].partitions[0].committed_offset, -1);
 }
+
+/// Kills the coordinator of a name, and returns its process.
+fn kill_coordinator(rig: &mut Rig, name: &str) -> Result<String, String> {
+    rig.session.fault(format!(r#"{{"fault": "kill", "process": "coordinator-of {name}"}}"#).as_bytes())?;
+    Ok(rig.session.status()["faults"][0]["text"].as_str().unwrap().replace("kill ", ""))
+}
+
+#[test]
+fn a_fault_finds_the_coordinator_of_a_real_clients_name() {
+    for key_type in [0, 1] {
+        let mut rig = Rig::new(KRAFT);
+        let find = FindCoordinatorRequest::default().with_key("billing".into()).with_key_type(key_type);
+        let broker = rig.find_coordinator(1, &find).0;
+        rig.sleep(1);
+        assert!(kill_coordinator(&mut rig, "biling").unwrap_err().contains("no client has found"));
+        assert_eq!(kill_coordinator(&mut rig, "billing"), Ok(format!("broker{broker}")));
+    }
+}
+
+#[test]
+fn a_decided_transaction_waits_for_its_dead_leader_and_not_for_the_transaction_log() {
+    let mut rig = Rig::new(KRAFT);
+    rig.create(LONDON, &[1, 2, 3, 4], &[]);
+    let is_elsewhere = |name: &&str| {
+        let find = FindCoordinatorRequest::default().with_key(name.to_string().into()).with_key_type(1);
+        rig.find_coordinator(1, &find).0 != 1
+    };
+    let name = ["a", "b", "c", "d"].into_iter().find(is_elsewhere).unwrap();
+    let mut client = rig.producer(name, true);
+    client.send(&mut rig, &["paid"]);
+    // The marker needs another round trip across the WAN after this response.
+    rig.call(client.coordinator, 5, &client.producer.end(true));
+    rig.kill("broker1");
+    rig.sleep(20);
+    assert_prints(&rig.verdict(), &["could not write the marker to orders-0"]);
+}

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_types::id::{BrokerId, Group};
+use faultline_types::id::{BrokerId, Group, Topic};
 use faultline_types::kafka::group::messages::{GroupRequest, GroupResponse};
 use faultline_types::kafka::protocol::{self as model, Request, Response};
 use faultline_types::kafka::tools::{ToolRequest, ToolResponse};
@@ -193,7 +193,13 @@ pub(super) fn describe_cluster(codec: &mut Codec, header: &Header, request: Desc
     })
 }
 
-pub(super) fn find_coordinator(_: &mut Codec, header: &Header, request: FindCoordinatorRequest) -> Call {
+pub(super) fn find_coordinator(codec: &mut Codec, header: &Header, request: FindCoordinatorRequest) -> Call {
+    let topic = if request.key_type == 0 { Topic::CONSUMER_OFFSETS } else { Topic::TRANSACTION_STATE };
+    let known = codec.coordinated.entry(crc32c::crc32c(request.key.as_bytes())).or_insert(topic);
+    // As in a scenario, a group takes precedence over a transactional id of the same name.
+    if topic == Topic::CONSUMER_OFFSETS {
+        *known = topic;
+    }
     let find = match request.key_type {
         0 => Ok(group_request(GroupRequest::FindCoordinator { group: Group(request.key.as_str().into()) })),
         1 => transactional_id(&request.key).map(TxnRequest::FindCoordinator).map(transaction_request),
