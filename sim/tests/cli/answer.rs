@@ -157,7 +157,7 @@ fn writes_below_min_isr_name_the_setting_and_the_error() {
 fn duplicates_account_for_the_difference_between_records_sent_and_delivered() {
     let (text, summary) = run("duplicates-and-records-read.yaml --seed 1");
     let duplicates = summary.within("duplicates", 1..=20);
-    text.head().line(&[&format!("{duplicates} record"), "written twice"]);
+    text.head().line(&[&format!("{duplicates} duplicate"), "written"]);
     text.head().line(&["Cause", "enable.idempotence=false"]);
     assert_eq!(text.count(" records delivered"), text.count(" records sent") + duplicates);
 }

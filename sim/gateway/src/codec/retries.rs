@@ -148,7 +148,10 @@ impl Retries {
         let is_over = |(records, latest): &(Records, Instant)| records.0.is_empty() || now - *latest > RETRY_LIFETIME;
         self.failed.extract_if(partitions.clone(), |_, failed| is_over(failed)).for_each(drop);
         for (_, (failed, _)) in self.failed.range_mut(partitions) {
-            failed.claim(&mut earlier, &hashes(batch, is_idempotent));
+            failed.claim(&mut earlier, &hashes(batch, true));
+            if !is_idempotent {
+                failed.claim(&mut earlier, &hashes(batch, false));
+            }
         }
         let connections = self.open.range_mut((client, first, Socket(0))..=(client, last, Socket(u64::MAX)));
         for (_, open) in connections.filter(|(key, open)| !is_idempotent && (key.2 != socket || open.is_distinct)) {
@@ -204,9 +207,11 @@ impl Retries {
             }
         }
         if has_failed && !batch.is_transactional {
+            // If the client's records are all alike, its next ones would pass for retries and hide those that it drops.
+            let repeats = self.samples.get(&(*client, partition.topic)).is_some_and(|sample| sample.has_repeat);
             let (failed, latest) = self.failed.entry((*client, *partition)).or_default();
             *latest = now;
-            let records = hashes(batch, batch.producer.is_some()).into_iter().zip(values.iter().copied());
+            let records = hashes(batch, batch.producer.is_some() || repeats).into_iter().zip(values.iter().copied());
             failed.extend(records.filter(|(_, value)| !retried.contains(value)));
         }
     }

@@ -223,3 +223,21 @@ fn the_idle_time_between_two_slow_writes_is_not_slow() {
     }
     rig.finds(&[]);
 }
+
+#[test]
+fn identical_records_are_not_mistaken_for_retries_of_a_dropped_one() {
+    let mut rig = Rig::new(KRAFT);
+    let socket = rig.create(LONDON, &[1, 2, 3, 4], &[]);
+    let click = |rig: &Rig| batch_with(&["click"], Compression::None, rig.now_ms(), None);
+    for _ in 0..3 {
+        rig.write(socket, -1, click(&rig));
+    }
+    rig.session.fault(br#"{"fault": "host-crash", "host": "host-of broker1"}"#).unwrap();
+    rig.send(socket, 8, &produce(-1, click(&rig)));
+    rig.sleep(3);
+    rig.session.close(socket);
+    rig.sleep(10);
+    let socket = rig.connect(LONDON, 2);
+    rig.write(socket, -1, click(&rig));
+    assert_prints(&rig.verdict(), &["4 records acknowledged, 1 record never acknowledged"]);
+}

@@ -285,7 +285,7 @@ impl Effects<'_> {
             self.add("failed-sends", true, format!("{failed} of {sent} failed ({errors}){open}"));
         }
         if impact.duplicates > 0 {
-            self.add("duplicates", false, format!("{} written twice (duplicates)", many(impact.duplicates, "record")));
+            self.add("duplicates", false, format!("{} written", many(impact.duplicates, "duplicate")));
         }
     }
 

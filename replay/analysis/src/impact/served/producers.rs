@@ -80,7 +80,7 @@ impl Served {
         let (clients, times): (BTreeSet<_>, BTreeSet<_>) = acknowledged.chain(others).unzip();
         let who = Vec::from_iter(clients.iter().map(|it| state.name(*it))).join(", ");
         let records = copies.len() as u64;
-        let text = format!("{} written twice (duplicates)", many(records, "record"));
+        let text = format!("{} written", many(records, "duplicate"));
         let evidence = format!(
             "{who} sent records again after an error or a timeout, although the leader had appended them. A broker \
              discards only an idempotent producer's own retries."

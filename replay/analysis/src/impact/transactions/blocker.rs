@@ -151,13 +151,11 @@ impl Situation<'_> {
         self.leader_blocked(log).map(|reason| Blocker::Coordinator(log, reason)).or_else(cut_off)
     }
 
-    /// Returns the reason why a working coordinator cannot write a marker, if the partition's leader is down. The
+    /// Returns the reason why a working coordinator cannot write a marker, if the partition accepts no writes. The
     /// coordinator needs its own log again only after the markers.
     fn blocked_marker(&self, id: &TransactionalId, partition: TopicPartition) -> Option<Blocker> {
         let coordinator = self.leader(self.log_of(id)).filter(|it| self.diagnosis.has_session(*it))?;
-        let is_working = self.diagnosis.absence(coordinator).is_none()
-            && self.leader(partition).is_some_and(|leader| self.diagnosis.absence(leader).is_some());
-        let reason = self.blocked(coordinator, partition).filter(|_| is_working)?;
+        let reason = self.leader_blocked(partition).filter(|_| self.diagnosis.absence(coordinator).is_none())?;
         Some(Blocker::Markers(coordinator, Some((partition, reason))))
     }
 
