@@ -174,6 +174,8 @@ fn every_invariant_is_exercised_by_the_library() {
         ("read-replica-outside-isr", 0..1),
         ("epoch-survives-topic", 0..1),
         ("stray-blocks-new-topic", 0..1),
+        ("compacted-topics", 0..1),
+        ("offsets-expire-on-load", 0..1),
     ];
     for (name, seeds) in shown {
         let scenario = scenario(name);

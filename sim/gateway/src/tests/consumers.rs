@@ -5,7 +5,7 @@ use faultline_types::application::Socket;
 use kafka_protocol::messages::*;
 use kafka_protocol::protocol::StrBytes;
 
-use super::requests::{WHOLE_TOPIC, batch, commit, group, join, list_offsets, produce, sync};
+use super::requests::{WHOLE_TOPIC, batch, commit, fetch, group, join, list_offsets, produce, sync};
 use super::{FRANKFURT, KRAFT, LONDON, Rig, assert_prints};
 use crate::verdict::{FindingKind, Verdict};
 
@@ -163,7 +163,10 @@ fn a_rebalance_that_waits_for_a_former_member_is_a_read_stall_with_that_cause() 
 #[test]
 fn a_member_that_is_silent_for_less_than_its_session_causes_no_rebalance() {
     let mut service = Service::running(Does::Commit);
+    // A silent consumer counts as waiting only while it has a fetch in flight.
+    service.rig.send(service.leader, 11, &fetch(service.position).with_max_wait_ms(20_000).with_min_bytes(1 << 20));
     service.run(20, Does::Nothing);
+    service.rig.response::<FetchRequest>(service.leader, 11);
     service.run(1, Does::Commit);
     assert_prints(&service.rig.finds(&[]), &["A silent member keeps its partitions"]);
 }

@@ -268,10 +268,12 @@ fn a_healthy_cluster_shows_no_stall_for_rejected_abandoned_or_overtaken_records(
 }
 
 #[test]
-fn a_send_to_a_missing_topic_is_not_blamed_on_a_timeout() {
+fn a_send_to_a_missing_partition_is_not_blamed_on_a_timeout() {
     let mut rig = Rig::new(KRAFT);
-    let socket = rig.connect(LONDON, 1);
-    rig.write(socket, -1, batch(&["nowhere"]));
+    let socket = rig.create(LONDON, REPLICAS, &[]);
+    let mut request = produce(-1, batch(&["nowhere"]));
+    request.topic_data[0].partition_data[0].index = 7;
+    rig.call(socket, 8, &request);
     let verdict = rig.verdict();
     assert_prints(&verdict, &["(UNKNOWN_TOPIC_OR_PARTITION)."]);
     assert!(!text(&verdict).contains("delivery.timeout.ms"));
