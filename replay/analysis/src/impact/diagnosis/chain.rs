@@ -108,7 +108,9 @@ impl Chain {
         let partition = |id| state.topics.partition(id);
         let mut text = match self.subject? {
             Subject::Writes(client, id) if id.topic == Topic::CONSUMER_OFFSETS => {
-                format!("Commits of {} to {}", state.name(client), partition(id))
+                // A real client may also be waiting to join its group, with nothing to commit yet.
+                let requests = if state.is_application(client) { "Group requests" } else { "Commits" };
+                format!("{requests} of {} to {}", state.name(client), partition(id))
             }
             Subject::Writes(client, id) => format!("Writes of {} to {}", state.name(client), partition(id)),
             Subject::Tasks(worker) => format!("The tasks of {}", state.name(worker)),
