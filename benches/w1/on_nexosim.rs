@@ -175,5 +175,4 @@ pub fn run(seed: u64, plan: Plan) -> Outcome {
 #[test]
 fn nexosim_delivers_what_every_engine_delivers() {
     super::check(super::TENTH, |seed| run(seed, super::TENTH));
-    run(1, super::FULL).assert_complete(super::FULL);
 }

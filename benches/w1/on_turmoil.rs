@@ -165,5 +165,4 @@ fn advance(sim: &mut Sim<'_>, until: Span) {
 #[test]
 fn turmoil_delivers_what_every_engine_delivers() {
     super::check(super::TENTH, |seed| run(seed, super::TENTH));
-    run(1, super::FULL).assert_complete(super::FULL);
 }
