@@ -563,9 +563,17 @@ impl CheckLog {
         process: ProcessId,
         words: impl FnOnce() -> (String, String),
     ) {
+        if self.count_violation(invariant, permit) {
+            let (what, state) = words();
+            self.store(Violation { law: invariant, at, process, what, state });
+        }
+    }
+
+    /// Counts a violation if it is allowed. Returns whether it is the invariant's first real one.
+    fn count_violation(&mut self, invariant: Invariant, permit: Option<Permit>) -> bool {
         let tally = &mut self.tallies[invariant as usize];
         if tally.unobservable.is_some() {
-            return;
+            return false;
         }
         let forgotten = self.forgotten.is_some_and(|forgotten| invariant.is_voided_by(forgotten));
         let excuse = forgotten.then_some(Permit::ForgetfulQuorum);
@@ -573,13 +581,17 @@ impl CheckLog {
         let duplicate =
             (self.has_duplicate_broker && invariant.needs_unique_ids()).then_some(Permit::DuplicateBrokerId);
         let known = tally.known.then_some(Permit::KnownBreach);
-        if let Some(permit) = permit.or(excuse).or(leaderless).or(duplicate).or(known) {
-            tally.allowed[permit as usize] += 1;
-        } else if tally.violation.is_none() {
-            let (what, state) = words();
-            tally.violation = Some(Violation { law: invariant, at, process, what, state });
-            self.first.get_or_insert(invariant);
-        }
+        let Some(permit) = permit.or(excuse).or(leaderless).or(duplicate).or(known) else {
+            return tally.violation.is_none();
+        };
+        tally.allowed[permit as usize] += 1;
+        false
+    }
+
+    fn store(&mut self, violation: Violation) {
+        let invariant = violation.law;
+        self.first.get_or_insert(invariant);
+        self.tallies[invariant as usize].violation = Some(violation);
     }
 
     /// Records a loss of committed metadata. Violations that it explains are allowed from now on.

@@ -6,6 +6,8 @@
 
 pub mod application;
 pub mod by_conn;
+pub mod chunked_map;
+pub mod chunked_set;
 pub mod defect;
 pub mod fingerprint;
 pub mod guest;

@@ -1,8 +1,8 @@
 //! The invariant checker. It dispatches each observation once, first to the views and then to the relevant invariants.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::BrokerId;
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::observation::{Family, Observation, Observed};
@@ -104,7 +104,7 @@ pub struct InvariantChecker {
     operations: Operations,
     replacements: Replacements,
     /// The records that real clients sent to partitions that did not exist yet. A retry may still write them.
-    early_sends: BTreeMap<TopicPartition, Vec<(ValueId, records::Sent)>>,
+    early_sends: ChunkedMap<TopicPartition, Vec<(ValueId, records::Sent)>>,
     /// Whether any partition has several incarnations.
     has_recreated: bool,
     /// Whether the recovery phase ended because only waived conditions were left. Later ones have not had their time.
@@ -178,7 +178,7 @@ impl InvariantChecker {
             bootstrap: Vec::new(),
             operations: Operations::default(),
             replacements: Replacements::default(),
-            early_sends: BTreeMap::new(),
+            early_sends: ChunkedMap::new(),
             has_recreated: false,
             was_cut_short: false,
             events: Vec::new(),

@@ -1,8 +1,9 @@
 //! Dispatch of an operator's changes, and the time that they add to the recovery deadline.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId, TopicId, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, ElectionType};
 use faultline_types::kafka::assignment::{Assignment, except};
@@ -29,7 +30,7 @@ pub(super) struct Operations {
     /// Time of the last change of the stored dynamic configuration.
     pub(super) configs_changed: Option<Instant>,
     /// The partitions whose replicas a throttle may keep from catching up in the recovery phase.
-    pub(super) starved: BTreeSet<usize>,
+    pub(super) starved: ChunkedSet<usize>,
     /// Whether clients have to notice that partitions were added or deleted.
     has_changed_topics: bool,
     /// Whether the final read has begun.
@@ -147,7 +148,7 @@ impl InvariantChecker {
 
     /// Recomputes each partition's min ISR and whether it can have unclean elections.
     pub(super) fn apply_settings(&mut self, at: Instant) {
-        let mut of_topics = BTreeMap::new();
+        let mut of_topics = ChunkedMap::new();
         for partition in self.seen.store.live_partitions().collect::<Vec<_>>() {
             let seen = &self.seen;
             let topic = self.seen.roster.name(partition).topic;

@@ -8,9 +8,9 @@
 //! waived. Once both have acted as the broker, its partitions, the coordinators and the controller have no safety
 //! guarantees either.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
 use faultline_types::observation::{DownCause, Observation, Observed};
 use faultline_types::time::Instant;
@@ -31,7 +31,7 @@ struct Replacement {
 
 /// The replacements so far, by the replacement's process.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Replacements(BTreeMap<ProcessId, Replacement>);
+pub(super) struct Replacements(ChunkedMap<ProcessId, Replacement>);
 
 impl Replacements {
     pub(super) fn is_empty(&self) -> bool {

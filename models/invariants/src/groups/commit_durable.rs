@@ -1,8 +1,8 @@
 //! G-COMMIT-DURABLE: an offset fetch returns the group's last acknowledged commit, or a later commit. The later
 //! one may be part of a transaction that has a commit marker.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, ProcessId, ProducerId, TopicPartition};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -23,11 +23,11 @@ pub(crate) const SOURCE: &str =
 /// The latest acknowledged commit per group and partition, and the commits that may have been applied since.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommitDurable {
-    positions: BTreeMap<GroupPartition, Committed>,
+    positions: ChunkedMap<GroupPartition, Committed>,
     /// The groups that have used the consumer protocol.
-    consumer_groups: BTreeSet<Group>,
+    consumer_groups: ChunkedSet<Group>,
     /// The offsets that each producer's open transaction has written to an offsets partition.
-    pending: BTreeMap<(TopicPartition, ProducerId), Vec<Written>>,
+    pending: ChunkedMap<(TopicPartition, ProducerId), Vec<Written>>,
 }
 
 /// The leader epoch and the offset of a record in an offsets partition.
@@ -42,7 +42,7 @@ struct Committed {
     /// coordinator may have written such a commit without responding, however many commits the member has sent since.
     attempts: Vec<Attempt>,
     /// The offsets that transactions have committed, each with its latest record.
-    transactional: BTreeMap<u64, Place>,
+    transactional: ChunkedMap<u64, Place>,
 }
 
 /// A commit that a member requested, once or several times in a row. A member that makes no progress repeats its

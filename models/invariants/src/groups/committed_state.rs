@@ -5,9 +5,9 @@
 //! - G-ONE-INSTANCE: at most one member has each instance id.
 //! - G-GENERATION-FENCE: a commit carries the member's epoch, or one since which it has held the partitions (KIP-1251).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::kafka::group::consumer::{ConsumerGroupState, ConsumerMember};
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -22,7 +22,7 @@ pub(crate) const SOURCE: &str = "KIP-848; CurrentAssignmentBuilder";
 /// The last committed state of each group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedState {
-    groups: BTreeMap<Group, Committed>,
+    groups: ChunkedMap<Group, Committed>,
 }
 
 #[derive(Clone, Debug)]
@@ -80,8 +80,8 @@ impl CommittedState {
 }
 
 fn check_owners(state: &ConsumerGroupState, views: Views<'_>, check_log: &mut CheckLog) {
-    let mut owners = BTreeMap::new();
-    let mut instances = BTreeMap::new();
+    let mut owners = ChunkedMap::new();
+    let mut instances = ChunkedMap::new();
     let mut check = |invariant, id: MemberId, rival: Option<MemberId>, what: &dyn std::fmt::Display| {
         check_log.record_checks(invariant, 1);
         let Some(rival) = rival else { return };

@@ -3,8 +3,7 @@
 //! has nothing else to catch up with if the faults stopped the producers too. A group that reads this record late must
 //! then reach the partition's new end, and so on until it is on time. A group that cannot keep up never is.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::Group;
 use faultline_types::time::{Instant, Span};
 
@@ -26,7 +25,7 @@ pub(super) struct Consume {
     targets: Option<(Instant, Vec<u64>)>,
     /// Per partition, the time and end offset of the first acknowledgement in the recovery phase.
     probes: Vec<Option<(Instant, u64)>>,
-    read: BTreeMap<Group, Vec<Progress>>,
+    read: ChunkedMap<Group, Vec<Progress>>,
 }
 
 /// One group's progress in one partition.

@@ -1,7 +1,6 @@
 //! G-COORDINATOR-UNIQUE: at most one coordinator acknowledges commits in each leader epoch of an offsets partition.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::Observation;
 
@@ -13,7 +12,7 @@ pub(crate) const SOURCE: &str = "own; follows from R-ONE-LEADER-PER-EPOCH";
 /// The coordinator that acknowledged commits in each leader epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CoordinatorUnique {
-    coordinators: BTreeMap<(TopicPartition, i32), ProcessId>,
+    coordinators: ChunkedMap<(TopicPartition, i32), ProcessId>,
 }
 
 impl CoordinatorUnique {

@@ -1,8 +1,7 @@
 //! G-EXCLUSIVE: within a generation, a partition is assigned to at most one member. A static member that takes over
 //! from its previous incarnation counts as the same member. For KIP-848, see also [`super::committed_state`].
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::kafka::group::events::MembershipEvent;
 use faultline_types::observation::Observation;
@@ -15,9 +14,9 @@ pub(crate) const SOURCE: &str = "own; KIP-429 (eager and cooperative rebalancing
 /// The assignment of each group's latest generation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Exclusive {
-    groups: BTreeMap<Group, Owners>,
+    groups: ChunkedMap<Group, Owners>,
     /// The first id of each static member that has changed its id.
-    first_ids: BTreeMap<MemberId, MemberId>,
+    first_ids: ChunkedMap<MemberId, MemberId>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -25,7 +24,7 @@ struct Owners {
     generation: i32,
     /// High watermark of the offsets partition when the generation was first seen. The generation's record is below it.
     written_to: u64,
-    owners: BTreeMap<TopicPartition, MemberId>,
+    owners: ChunkedMap<TopicPartition, MemberId>,
 }
 
 impl Exclusive {
@@ -72,7 +71,7 @@ impl Exclusive {
         if generation > known.generation {
             let written_to =
                 offsets_partition.map_or(0, |offsets_partition| views.logs.committed(offsets_partition).true_hw());
-            *known = Owners { generation, written_to, owners: BTreeMap::new() };
+            *known = Owners { generation, written_to, owners: ChunkedMap::new() };
         }
         for partition in partitions {
             check_log.record_checks(Invariant::Exclusive, 1);

@@ -1,7 +1,7 @@
 //! G-GENERATION-FENCE: a coordinator never accepts a request from an older generation or a removed member.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::observation::Observation;
 
@@ -13,21 +13,21 @@ pub(crate) const SOURCE: &str = "KIP-345, KIP-848; GroupCoordinator.validateCurr
 /// Each coordinator's latest view of each group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GenerationFence {
-    groups: BTreeMap<(ProcessId, Group), Known>,
+    groups: ChunkedMap<(ProcessId, Group), Known>,
 }
 
 #[derive(Clone, Debug)]
 struct Known {
     partition: TopicPartition,
     generation: i32,
-    removed: BTreeSet<MemberId>,
+    removed: ChunkedSet<MemberId>,
 }
 
 impl GenerationFence {
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::GroupState { partition, group, generation, .. } => {
-                let fresh = || Known { partition: *partition, generation: 0, removed: BTreeSet::new() };
+                let fresh = || Known { partition: *partition, generation: 0, removed: ChunkedSet::new() };
                 let known = self.groups.entry((views.process, group.clone())).or_insert_with(fresh);
                 known.generation = *generation;
             }

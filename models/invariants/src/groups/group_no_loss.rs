@@ -1,8 +1,7 @@
 //! G-NO-LOSS: every record below an acknowledged commit was first read by a member of the group. The workload processes
 //! records as it reads them, so this holds for every commit mode.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::Group;
 use faultline_types::observation::Observation;
 use faultline_types::ranges::Ranges;
@@ -15,7 +14,7 @@ pub(crate) const SOURCE: &str = "own; process, then commit";
 /// The offsets that each group has read, or skipped by a reset, in each partition.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupNoLoss {
-    read: BTreeMap<Group, Vec<Ranges>>,
+    read: ChunkedMap<Group, Vec<Ranges>>,
 }
 
 impl GroupNoLoss {

@@ -1,9 +1,10 @@
 //! L-GROUP-STABLE: a group with live members becomes stable, every member receives its assignment, and exactly the
 //! existing partitions of its topics are assigned.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::observation::{GroupState, Observation};
 use faultline_types::time::Instant;
@@ -19,11 +20,11 @@ pub(crate) const SOURCE: &str = "KAFKA-12890, KAFKA-9307";
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupStable {
     /// The group's state on each broker that has it loaded.
-    groups: BTreeMap<(Group, ProcessId), GroupView>,
-    offsets_partitions: BTreeMap<TopicPartition, Coordinators>,
-    assignments: BTreeMap<ProcessId, MemberAssignment>,
+    groups: ChunkedMap<(Group, ProcessId), GroupView>,
+    offsets_partitions: ChunkedMap<TopicPartition, Coordinators>,
+    assignments: ChunkedMap<ProcessId, MemberAssignment>,
     /// The time at which each partition was last added or deleted.
-    changed: BTreeMap<TopicPartition, Instant>,
+    changed: ChunkedMap<TopicPartition, Instant>,
 }
 
 /// The brokers that have an offsets partition loaded.
@@ -36,7 +37,7 @@ struct Coordinators {
     /// The latest epoch in which each of those brokers led the partition. A leader that stays leader in a new epoch
     /// does not reload: `ReplicaManager.becomeLeaderOrFollower` calls `onLeadershipChange` only for partitions that the
     /// broker did not already lead.
-    loaded: BTreeMap<ProcessId, i32>,
+    loaded: ChunkedMap<ProcessId, i32>,
 }
 
 #[derive(Clone, Debug)]
@@ -162,7 +163,7 @@ impl GroupStable {
             let text = format!("group {group} is in state {:?}, generation {}", seen.state, seen.generation);
             return Some((seen.since, text));
         }
-        let mut given = BTreeSet::new();
+        let mut given = ChunkedSet::new();
         for process in members() {
             let assignment = self.assignments.get(process);
             let Some(assignment) = assignment.filter(|assignment| assignment.generation == seen.generation) else {

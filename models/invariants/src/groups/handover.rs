@@ -1,8 +1,8 @@
 //! G-HANDOVER: in a cooperative or KIP-848 group, a member gets a partition only after its previous owner has revoked
 //! or lost it, has gone down, or was removed from the group.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -17,9 +17,9 @@ pub(crate) const SOURCE: &str = "KIP-429, KIP-848, KAFKA-14639";
 /// The partitions of each member, and the members that coordinators have dropped.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Handover {
-    owners: BTreeMap<ProcessId, Owner>,
+    owners: ChunkedMap<ProcessId, Owner>,
     /// Each member with the coordinator that dropped it. A KIP-848 member returns under the same id.
-    dropped: BTreeSet<(MemberId, ProcessId)>,
+    dropped: ChunkedSet<(MemberId, ProcessId)>,
 }
 
 #[derive(Clone, Debug)]
@@ -27,7 +27,7 @@ struct Owner {
     group: Group,
     member: MemberId,
     generation: i32,
-    partitions: BTreeSet<TopicPartition>,
+    partitions: ChunkedSet<TopicPartition>,
     /// Whether it has sent a JoinGroup since its last assignment.
     has_claimed: bool,
 }

@@ -6,8 +6,8 @@
 //! (`SystemTimer.add`), which may run fast or slow. The check allows for nothing else: it uses the observed time of the
 //! last heartbeat, not the time that the coordinator stores.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::kafka::group::consumer::ConsumerHeartbeat;
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -26,15 +26,15 @@ const RESOLUTION: Span = Span::from_ms(1);
 /// The time of each member's last contact with each coordinator, on the coordinator's clock.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MemberFencing {
-    last_contact: BTreeMap<(ProcessId, Group, MemberId), Instant>,
+    last_contact: ChunkedMap<(ProcessId, Group, MemberId), Instant>,
     /// Each KIP-848 member's epoch after its last heartbeat at a coordinator, and after the one before.
-    epochs: BTreeMap<(ProcessId, MemberId), (i32, Option<i32>)>,
+    epochs: ChunkedMap<(ProcessId, MemberId), (i32, Option<i32>)>,
     /// The highest leader epoch at which each offsets partition was loaded.
-    loaded: BTreeMap<TopicPartition, i32>,
+    loaded: ChunkedMap<TopicPartition, i32>,
     /// That epoch when each member first got an assignment. Its id had been stored by then.
-    stored_by: BTreeMap<MemberId, i32>,
+    stored_by: ChunkedMap<MemberId, i32>,
     /// The members that a coordinator has removed or replaced.
-    dropped: BTreeSet<MemberId>,
+    dropped: ChunkedSet<MemberId>,
 }
 
 impl MemberFencing {

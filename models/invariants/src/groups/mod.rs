@@ -19,8 +19,6 @@ pub(super) mod revoke_committed;
 pub(super) mod static_members;
 pub(super) mod sticky;
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use self::commit_durable::CommitDurable;
 use self::committed_state::CommittedState;
 use self::consume::Consume;
@@ -41,6 +39,8 @@ use crate::check_log::{CheckLog, Permit};
 use crate::config::Roster;
 use crate::recovery::conditions::Conditions;
 use crate::views::Views;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::protocol::RecordBatch;
 use faultline_types::observation::Observation;
@@ -48,7 +48,7 @@ use faultline_types::time::Instant;
 
 /// The topics that each group's members have subscribed to.
 #[derive(Clone, Debug, Default)]
-struct Subscriptions(BTreeMap<Group, BTreeSet<Topic>>);
+struct Subscriptions(ChunkedMap<Group, ChunkedSet<Topic>>);
 
 impl Subscriptions {
     /// Returns whether a partition exists and the group must read it. Without an observed subscription, a group must

@@ -1,8 +1,7 @@
 //! G-OVERLAP-BOUND: two members process a partition concurrently for no longer than the session timeout. A consumer
 //! that is cut off only from its coordinator keeps its assignment, so this is reported but never fails a run.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
@@ -15,7 +14,7 @@ pub(crate) const SOURCE: &str = "own; KafkaConsumer.poll continues while the coo
 /// The latest owner of each partition, and earlier owners that have not revoked it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OverlapBound {
-    holders: BTreeMap<Group, BTreeMap<TopicPartition, Holders>>,
+    holders: ChunkedMap<Group, ChunkedMap<TopicPartition, Holders>>,
 }
 
 #[derive(Clone, Debug)]
@@ -79,7 +78,7 @@ impl OverlapBound {
     }
 
     pub(super) fn forget(&mut self, process: ProcessId) {
-        for holders in self.holders.values_mut().flat_map(BTreeMap::values_mut) {
+        for holders in self.holders.values_mut().flat_map(ChunkedMap::values_mut) {
             holders.older.retain(|older| *older != process);
         }
     }

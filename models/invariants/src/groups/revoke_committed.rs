@@ -1,8 +1,7 @@
 //! G-REVOKE-COMMITTED: an eager member with auto-commit reads nothing between its last commit and the revocation that
 //! waits for it. A rebalance without failures therefore causes no duplicates.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::observation::Observation;
@@ -16,7 +15,7 @@ pub(crate) const SOURCE: &str = "KAFKA-14196; ConsumerCoordinator.onJoinPrepare"
 /// The last commit of each member.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RevokeCommitted {
-    commits: BTreeMap<ProcessId, LastCommit>,
+    commits: ChunkedMap<ProcessId, LastCommit>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]

@@ -2,9 +2,10 @@
 //!
 //! G-STATIC-QUIET: a static member that returns to a stable group gets its partitions back, without a rebalance.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -20,17 +21,17 @@ pub(crate) const SOURCE: &str = "KIP-345, KIP-848";
 /// Each coordinator's view of each group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StaticMembers {
-    groups: BTreeMap<(ProcessId, Group), Known>,
+    groups: ChunkedMap<(ProcessId, Group), Known>,
     /// The members that took over in a stable group, with its generation and the partitions that they must get.
-    returned: BTreeMap<MemberId, (i32, Arc<[TopicPartition]>)>,
+    returned: ChunkedMap<MemberId, (i32, Arc<[TopicPartition]>)>,
 }
 
-type Assignment = BTreeMap<MemberId, Arc<[TopicPartition]>>;
+type Assignment = ChunkedMap<MemberId, Arc<[TopicPartition]>>;
 
 #[derive(Clone, Debug, Default)]
 struct Known {
     partition: Option<TopicPartition>,
-    replaced: BTreeSet<MemberId>,
+    replaced: ChunkedSet<MemberId>,
     /// The generation and its assignment, while the group is stable.
     stable: Option<(i32, Assignment)>,
     /// The time at which a member last took over in the stable group.

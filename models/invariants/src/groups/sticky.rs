@@ -1,8 +1,7 @@
 //! G-STICKY: in a cooperative or KIP-848 group, a member does not revoke a partition that the same rebalance gives back
 //! to it. That is legal if the members or partitions change again meanwhile, and is then only counted.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -17,8 +16,8 @@ pub(crate) const SOURCE: &str = "KIP-429, KIP-848";
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sticky {
     /// The revoking process and its generation.
-    revoked: BTreeMap<(Group, TopicPartition), (ProcessId, i32)>,
-    groups: BTreeMap<Group, Changes>,
+    revoked: ChunkedMap<(Group, TopicPartition), (ProcessId, i32)>,
+    groups: ChunkedMap<Group, Changes>,
     regained: u64,
 }
 

@@ -1,7 +1,7 @@
 //! Tracks which records of a source partition have reached its remote partition.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, ValueId};
 use faultline_types::ranges::Ranges;
 use faultline_types::time::Instant;
@@ -10,14 +10,14 @@ use faultline_types::time::Instant;
 #[derive(Clone, Debug, Default)]
 pub(super) struct MirroredPartition {
     /// Acknowledged records that the target lacks, with their acknowledgement times.
-    missing: BTreeMap<u64, (ValueId, Instant)>,
+    missing: ChunkedMap<u64, (ValueId, Instant)>,
     /// The same records, ordered by age. This keeps the lag cheap to sample every second, even during an hour-long
     /// outage.
-    waiting: BTreeSet<(Instant, u64)>,
+    waiting: ChunkedSet<(Instant, u64)>,
     /// Source offsets that the target has, as inclusive ranges; nearly always a single range.
     copied: Vec<(u64, u64)>,
     /// The offset from which each worker may mirror duplicates.
-    resume_offset: BTreeMap<ProcessId, u64>,
+    resume_offset: ChunkedMap<ProcessId, u64>,
     /// Mapping from source to target offsets, in mirroring order.
     runs: Vec<Run>,
     /// The last time that the remote partition was seen truncated, and its end offset then.
@@ -32,7 +32,7 @@ pub(super) struct MirroredPartition {
     /// The high watermark in that epoch.
     high_watermark: u64,
     /// Records that were acknowledged with `acks=1` and are not committed, so that no worker can read them yet.
-    uncommitted: BTreeMap<u64, ValueId>,
+    uncommitted: ChunkedMap<u64, ValueId>,
     /// The source's log start offset.
     log_start: u64,
     /// The offsets that the remote partition has lost, including the end offsets before the losses.
@@ -74,8 +74,7 @@ impl MirroredPartition {
             return;
         }
         self.high_watermark = high_watermark;
-        while let Some(first) = self.uncommitted.first_entry().filter(|first| *first.key() < high_watermark) {
-            let (offset, value) = first.remove_entry();
+        while let Some((offset, value)) = self.uncommitted.pop_first_if(|offset| *offset < high_watermark) {
             self.acknowledged(offset, value, at);
         }
     }

@@ -13,8 +13,10 @@ pub(super) mod no_loss;
 pub(super) mod order;
 pub(super) mod reread_bound;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::transaction::events::TxnEvent;
@@ -101,7 +103,7 @@ impl Heartbeats {
 
 /// Source offsets of each value. There may be several, because a producer retry can write a value twice. An offset is
 /// `None` if the source has since lost the record and reused the offset.
-type SourceOffsets = BTreeMap<ValueId, VecDeque<Option<u64>>>;
+type SourceOffsets = ChunkedMap<ValueId, VecDeque<Option<u64>>>;
 
 /// Checks the invariants of one mirroring flow.
 #[derive(Clone, Debug)]
@@ -110,18 +112,18 @@ pub struct MirrorChecker {
     check_log: CheckLog,
     copies: Vec<MirroredPartition>,
     /// Records that a worker has read and the target has not acknowledged.
-    in_flight: BTreeMap<(ProcessId, TopicPartition), SourceOffsets>,
+    in_flight: ChunkedMap<(ProcessId, TopicPartition), SourceOffsets>,
     /// The last checkpoint of each group in each partition.
-    checkpoints: BTreeMap<(Group, usize), Checkpoint>,
+    checkpoints: ChunkedMap<(Group, usize), Checkpoint>,
     metrics: MirrorFigures,
     progress: Progress,
     positions: Positions,
     /// Groups whose offsets at the target were synced by the mirror.
-    moved: BTreeSet<Group>,
+    moved: ChunkedSet<Group>,
     /// The group of each consumer in the target cluster.
-    readers: BTreeMap<ProcessId, Group>,
+    readers: ChunkedMap<ProcessId, Group>,
     /// The remote partitions that each group has started to read.
-    failed_over: BTreeSet<GroupPartition>,
+    failed_over: ChunkedSet<GroupPartition>,
     unread_syncs: UnreadSyncs,
     /// The last time that the lag of records or offset syncs exceeded one second.
     behind: Instant,
@@ -156,14 +158,14 @@ impl MirrorChecker {
         Self {
             check_log: CheckLog::new(&info.known_breaches, Visibility::all()),
             copies: vec![MirroredPartition::default(); info.partitions.len()],
-            in_flight: BTreeMap::new(),
-            checkpoints: BTreeMap::new(),
+            in_flight: ChunkedMap::new(),
+            checkpoints: ChunkedMap::new(),
             metrics: MirrorFigures::default(),
             progress: Progress::default(),
             positions: Positions::default(),
-            moved: BTreeSet::new(),
-            readers: BTreeMap::new(),
-            failed_over: BTreeSet::new(),
+            moved: ChunkedSet::new(),
+            readers: ChunkedMap::new(),
+            failed_over: ChunkedSet::new(),
             unread_syncs: UnreadSyncs::default(),
             behind: info.start,
             looked: (0, 0),

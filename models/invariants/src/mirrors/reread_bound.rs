@@ -6,8 +6,9 @@
 //! and a coordinator has served the offset. The last condition is needed because a deposed coordinator may serve an
 //! offset that the group has already passed.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::time::{Instant, Span};
 
@@ -51,9 +52,9 @@ impl UnreadSyncs {
 /// The groups' committed offsets at the source.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Positions {
-    committed: BTreeMap<GroupPartition, u64>,
+    committed: ChunkedMap<GroupPartition, u64>,
     /// Offsets awaiting translation.
-    due: BTreeMap<GroupPartition, Position>,
+    due: ChunkedMap<GroupPartition, Position>,
 }
 
 /// Maximum time from a coordinator's response until the checkpoint is written.
@@ -98,7 +99,7 @@ impl Positions {
         &mut self,
         info: &MirrorInfo,
         all: &[MirroredPartition],
-        checkpoints: &BTreeMap<GroupPartition, Checkpoint>,
+        checkpoints: &ChunkedMap<GroupPartition, Checkpoint>,
         recent: u64,
         now: Instant,
         check_log: &mut CheckLog,

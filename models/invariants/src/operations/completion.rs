@@ -5,8 +5,7 @@
 //! all replicas (`TopicDeletionManager`). In KRaft mode a reassignment needs only the added replicas, unless it lowers
 //! the replication factor (KAFKA-19975), and a deletion is a single record.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::time::Instant;
 
 use crate::format;
@@ -18,8 +17,8 @@ pub(crate) const SOURCE: &str = "KIP-455, KAFKA-19975; kafka.controller.TopicDel
 /// The start of each partition's latest reassignment and of its deletion, by partition index.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Completion {
-    reassigned: BTreeMap<usize, Instant>,
-    deleted: BTreeMap<usize, Instant>,
+    reassigned: ChunkedMap<usize, Instant>,
+    deleted: ChunkedMap<usize, Instant>,
 }
 
 impl Completion {

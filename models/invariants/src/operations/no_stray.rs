@@ -5,8 +5,7 @@
 //! (`stopRemovedReplicasOfReassignedPartition`). The request is lost if the broker is not live, or if the broker's or
 //! the controller's session ends first. The log then stays by design, and a leader even keeps its role.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::BrokerId;
 use faultline_types::time::Instant;
 
@@ -23,11 +22,11 @@ type Channel = (i64, i32);
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NoStray {
     /// The time of each partition's last change, by partition index.
-    changed: BTreeMap<usize, Instant>,
+    changed: ChunkedMap<usize, Instant>,
     /// The channel at the removal of each replica, by partition index and broker index; `None` if there was none.
-    removed: BTreeMap<(usize, usize), Option<Channel>>,
+    removed: ChunkedMap<(usize, usize), Option<Channel>>,
     /// The time of each broker's last registration, by broker index.
-    registered: BTreeMap<usize, Instant>,
+    registered: ChunkedMap<usize, Instant>,
 }
 
 impl NoStray {

@@ -1,8 +1,7 @@
 //! O-RECORDS-DELETED: DeleteRecords succeeds only after every live replica has dropped the records, so that none of them
 //! can serve those records as the next leader.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::BrokerId;
 
 use crate::check_log::{CheckLog, Invariant};
@@ -12,7 +11,7 @@ pub(crate) const SOURCE: &str = "KIP-107";
 
 /// The highest log start offset of each replica, by partition and broker.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct RecordsDeleted(BTreeMap<(usize, usize), u64>);
+pub(crate) struct RecordsDeleted(ChunkedMap<(usize, usize), u64>);
 
 impl RecordsDeleted {
     pub(crate) fn on_log_start(&mut self, partition: usize, broker: usize, log_start: u64) {

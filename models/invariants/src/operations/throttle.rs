@@ -4,8 +4,7 @@
 //! The estimate errs towards more time: it assumes that a broker sends each of its throttled partitions to all other
 //! replicas, and that every record is a batch of its own.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::dynamic_config::Throttle;
 use faultline_types::time::Span;
@@ -18,9 +17,9 @@ const LONGEST_CATCH_UP: Span = Span::from_secs(1_800);
 
 /// Returns the time that throttled replicas need to catch up, and the partitions whose replicas may never do so or take
 /// too long.
-pub(crate) fn catch_up(produce: &Produce, views: Views<'_>) -> (Span, BTreeSet<usize>) {
+pub(crate) fn catch_up(produce: &Produce, views: Views<'_>) -> (Span, ChunkedSet<usize>) {
     let mut longest = Span::ZERO;
-    let mut starved = BTreeSet::new();
+    let mut starved = ChunkedSet::new();
     for (id, side) in views.roster.brokers.iter().flat_map(|(id, _)| Throttle::ALL.map(|side| (*id, side))) {
         match of_quota(id, side, produce, views).filter(|time| *time <= LONGEST_CATCH_UP) {
             Some(time) => longest = longest.max(time),

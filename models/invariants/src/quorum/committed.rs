@@ -2,8 +2,7 @@
 //! high watermarks, and committed metadata never changes. A new leader has all metadata committed up to its epoch, and
 //! continues committing from its end.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 
 use crate::check_log::{CheckLog, Invariant};
@@ -16,7 +15,7 @@ pub(crate) const SOURCE: &str =
 #[derive(Clone, Debug, Default)]
 struct Log {
     /// Cumulative digest at the end of each batch.
-    digests: BTreeMap<u64, u64>,
+    digests: ChunkedMap<u64, u64>,
     /// Offset up to which the log has been compared with the committed log.
     compared: u64,
 }
@@ -24,12 +23,12 @@ struct Log {
 /// The voters' logs and the committed log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Committed {
-    logs: BTreeMap<ProcessId, Log>,
-    digests: BTreeMap<u64, u64>,
+    logs: ChunkedMap<ProcessId, Log>,
+    digests: ChunkedMap<u64, u64>,
     /// The highest high watermark of any leader.
     end: u64,
     /// The highest high watermark of each epoch in which a leader has committed.
-    epoch_ends: BTreeMap<i32, u64>,
+    epoch_ends: ChunkedMap<i32, u64>,
 }
 
 impl Committed {
@@ -60,7 +59,7 @@ impl Committed {
 
     /// Records that a voter loaded a snapshot up to `end`.
     pub(super) fn on_snapshot(&mut self, voter: ProcessId, end: u64, digest: u64) {
-        self.logs.insert(voter, Log { digests: BTreeMap::from([(end, digest)]), compared: 0 });
+        self.logs.insert(voter, Log { digests: ChunkedMap::from([(end, digest)]), compared: 0 });
     }
 
     /// Checks a voter that becomes leader in `epoch` with a log up to `end`. A candidate with a slow disk can win after

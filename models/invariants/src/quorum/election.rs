@@ -1,8 +1,7 @@
 //! K-ELECTION-SAFETY and K-VOTE-ONCE: each epoch of the metadata quorum has at most one leader, and a voter votes for
 //! at most one candidate per epoch, even across a restart.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, ProcessId};
 
 use crate::check_log::{CheckLog, Invariant};
@@ -15,8 +14,8 @@ pub(crate) const SOURCE: &str =
 /// The leader and the votes of each epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Elections {
-    leaders: BTreeMap<i32, ProcessId>,
-    votes: BTreeMap<(ProcessId, i32), BrokerId>,
+    leaders: ChunkedMap<i32, ProcessId>,
+    votes: ChunkedMap<(ProcessId, i32), BrokerId>,
 }
 
 impl Elections {

@@ -2,8 +2,7 @@
 //! not an invariant: with too few voters left, no leader can be elected, the voter set cannot change, and the cluster
 //! cannot recover.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd, Voters};
 
@@ -16,7 +15,7 @@ pub(super) struct Members {
     /// read it.
     pending: Option<Voters>,
     /// Voters that have lost their disks.
-    replaced: BTreeSet<BrokerId>,
+    replaced: ChunkedSet<BrokerId>,
 }
 
 impl Members {

@@ -8,8 +8,7 @@
 //! A partition that was added during the run, or that gets records at no fixed interval, counts only while it has a
 //! send after its last acknowledgement.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::time::{Instant, Span};
 
@@ -29,7 +28,7 @@ pub(crate) struct Produce {
     sent: Vec<Option<(Instant, u64)>>,
     /// Producers that have had no acknowledgement from a partition since a failed send, each with the time of its next
     /// send to that partition.
-    failing: BTreeMap<(ProcessId, usize), Option<Instant>>,
+    failing: ChunkedMap<(ProcessId, usize), Option<Instant>>,
     /// Per partition, the time and producer of the first send since any send last had a result.
     pending: Vec<Option<(Instant, ProcessId)>>,
     /// Time after which such a send is overdue, if known.
@@ -37,7 +36,7 @@ pub(crate) struct Produce {
     /// Per partition, the processes that have sent to it.
     writers: Vec<Vec<ProcessId>>,
     /// The last time that each producer was blocked in `send()`.
-    blocked: BTreeMap<ProcessId, Instant>,
+    blocked: ChunkedMap<ProcessId, Instant>,
     /// The time at which the producers stopped. No acknowledgements are expected after it.
     stopped: Option<Instant>,
 }
@@ -48,11 +47,11 @@ impl Produce {
             acknowledged: vec![None; partitions],
             waiting: vec![None; partitions],
             sent: vec![None; partitions],
-            failing: BTreeMap::new(),
+            failing: ChunkedMap::new(),
             pending: vec![None; partitions],
             send_limit: None,
             writers: vec![Vec::new(); partitions],
-            blocked: BTreeMap::new(),
+            blocked: ChunkedMap::new(),
             stopped: None,
         }
     }

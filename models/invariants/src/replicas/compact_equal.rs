@@ -4,8 +4,8 @@
 //! Replication compares offsets and epochs, never contents, so no other invariant sees such a difference. A replica is
 //! checked once it has all committed offsets, and again after each change to its gaps.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ValueId;
 use faultline_types::kafka::cleanup::Key;
 use faultline_types::ranges::Ranges;
@@ -21,9 +21,9 @@ pub(crate) const SOURCE: &str = "Kafka's design, log compaction; KIP-534, KAFKA-
 /// The keys of all partitions, and the replicas that await a check.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CompactEqual {
-    tables: BTreeMap<usize, Table>,
+    tables: ChunkedMap<usize, Table>,
     /// By partition and broker, the offsets that were removed since the last check.
-    due: BTreeMap<(usize, usize), Ranges>,
+    due: ChunkedMap<(usize, usize), Ranges>,
 }
 
 /// The result of replaying a partition's committed log.
@@ -32,7 +32,7 @@ struct Table {
     /// By record id.
     keys: Sparse<Key>,
     /// By key, the offset of its last record below `end` that is not aborted, and whether that is a tombstone.
-    latest: BTreeMap<u64, (u64, bool)>,
+    latest: ChunkedMap<u64, (u64, bool)>,
     end: u64,
 }
 
@@ -50,7 +50,7 @@ impl CompactEqual {
     /// Starts the replay again, after the committed log has lost records.
     pub(crate) fn on_loss(&mut self, partition: usize) {
         if let Some(table) = self.tables.get_mut(&partition) {
-            (table.latest, table.end) = (BTreeMap::new(), 0);
+            (table.latest, table.end) = (ChunkedMap::new(), 0);
         }
     }
 
@@ -131,13 +131,14 @@ impl Comparison<'_> {
     /// Looks for a key that has lost its value, or that has one although it was deleted.
     fn wrong_value(&self) -> Option<(u64, String)> {
         let Self { partition, table, log, start, transactions } = *self;
-        let mut own = BTreeMap::new();
+        let mut own = ChunkedMap::new();
         for offset in log.compacted.gaps(start, table.end).filter(|it| !transactions.is_aborted(partition, *it)) {
             let key = table.key(log.value(offset));
             own.extend(key.id().map(|id| (id, (offset, key.is_tombstone()))));
         }
         // A record that is not yet committed may still overwrite its key.
-        let unsettled: BTreeSet<u64> = (table.end..log.leo()).filter_map(|it| table.key(log.value(it)).id()).collect();
+        let unsettled: ChunkedSet<u64> =
+            (table.end..log.leo()).filter_map(|it| table.key(log.value(it)).id()).collect();
         let missing =
             table.latest.iter().filter(|(_, (offset, _))| *offset >= start && log.compacted.contains(*offset));
         missing.filter(|(id, _)| !unsettled.contains(id)).find_map(|(id, &(offset, is_tombstone))| match own.get(id) {

@@ -3,8 +3,7 @@
 //! A marker may precede the committed decision, because a new coordinator acts on all that it has loaded. That is
 //! harmless if the decision turns out the same.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::transaction::{Outcome, TxnRecord, TxnState};
 
@@ -17,7 +16,7 @@ pub(crate) const SOURCE: &str = "own; two-phase commit";
 
 /// The markers that ended records while the committed state of their id was still Ongoing.
 #[derive(Clone, Debug, Default)]
-pub(super) struct DecisionStable(BTreeMap<ProducerId, (Outcome, Place)>);
+pub(super) struct DecisionStable(ChunkedMap<ProducerId, (Outcome, Place)>);
 
 impl DecisionStable {
     /// Handles a marker that ends records.

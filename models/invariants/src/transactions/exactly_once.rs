@@ -1,8 +1,8 @@
 //! T-EXACTLY-ONCE: in a consume-transform-produce application, no input has two committed outputs, and every input
 //! below the group's committed offset has one.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, ProducerId, TopicPartition, ValueId};
 use faultline_types::kafka::transaction::Outcome;
 use faultline_types::ranges::Ranges;
@@ -27,7 +27,7 @@ struct Progress {
     /// The group's committed offset, and the offset of its record in `__consumer_offsets`.
     committed: Option<(u64, u64)>,
     /// The inputs whose outputs or offsets an allowed loss may have taken.
-    excused: BTreeMap<Permit, Ranges>,
+    excused: ChunkedMap<Permit, Ranges>,
 }
 
 impl Progress {
@@ -46,9 +46,9 @@ impl Progress {
 /// The inputs and outputs of all applications.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExactlyOnce {
-    sources: BTreeMap<Source, Progress>,
+    sources: ChunkedMap<Source, Progress>,
     /// The input of each output that has no fate yet.
-    outputs: BTreeMap<ValueId, (Source, u64)>,
+    outputs: ChunkedMap<ValueId, (Source, u64)>,
 }
 
 impl ExactlyOnce {
@@ -109,10 +109,10 @@ impl ExactlyOnce {
 
     /// Returns the inputs below each committed offset that have no output. One whose output waits for its marker has
     /// one.
-    fn lost(&self, ledger: &Ledger) -> BTreeMap<Source, Vec<u64>> {
+    fn lost(&self, ledger: &Ledger) -> ChunkedMap<Source, Vec<u64>> {
         let undecided =
             ledger.partitions().flat_map(|partition| ledger.undecided(partition)).flat_map(|it| &*it.values);
-        let waiting: BTreeSet<_> = undecided.filter_map(|output| self.outputs.get(output)).collect();
+        let waiting: ChunkedSet<_> = undecided.filter_map(|output| self.outputs.get(output)).collect();
         let of_source = |(source, Progress { polled, done, committed, .. }): (&Source, &Progress)| {
             let end = committed.map_or(0, |(end, _)| end);
             let is_lost = |offset: &u64| !done.contains(*offset) && !waiting.contains(&(source.clone(), *offset));
@@ -124,7 +124,7 @@ impl ExactlyOnce {
     /// Checks for lost inputs at the end of a run. `excuse` returns the allowed loss of an output that is in no log.
     pub(super) fn finish(&self, excuse: impl Fn(ValueId) -> Option<Permit>, findings: &mut Findings<'_, '_>) {
         let views = findings.views;
-        let missing: BTreeMap<_, _> =
+        let missing: ChunkedMap<_, _> =
             self.outputs.iter().map(|(output, (source, at))| ((source, *at), *output)).collect();
         for (source, lost) in &self.lost(findings.ledger) {
             let progress = &self.sources[source];

@@ -1,8 +1,7 @@
 //! T-FENCE: a partition accepts no transactional record of an epoch below that of an earlier record or marker. The
 //! guarantee holds per partition, which learns an epoch only from its log.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::protocol::ProducerMark;
 
@@ -14,7 +13,7 @@ pub(crate) const SOURCE: &str = "KIP-98, KAFKA-9144";
 
 /// The highest committed epoch of each producer in each partition.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Fence(BTreeMap<(usize, ProducerId), u16>);
+pub(super) struct Fence(ChunkedMap<(usize, ProducerId), u16>);
 
 impl Fence {
     /// Checks a committed batch.

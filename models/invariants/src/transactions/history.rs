@@ -1,8 +1,7 @@
 //! Transactions as their applications see them. Kafka never learns which records an application meant to belong
 //! together, so only this history can show that one was torn.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, ValueId};
 use faultline_types::kafka::transaction::{Outcome, TransactionalId, TxnVersion};
 use faultline_types::shared_vec::SharedVec;
@@ -51,14 +50,14 @@ impl Txn {
 pub(super) struct History {
     all: SharedVec<Option<Txn>>,
     /// The transaction that each application has open.
-    open: BTreeMap<ProcessId, usize>,
+    open: ChunkedMap<ProcessId, usize>,
     /// Runs of consecutive values by their first value: the last value, and the transaction.
-    runs: BTreeMap<ValueId, (ValueId, usize)>,
+    runs: ChunkedMap<ValueId, (ValueId, usize)>,
 }
 
 impl History {
     pub(super) fn new() -> Self {
-        Self { all: SharedVec::new(0), open: BTreeMap::new(), runs: BTreeMap::new() }
+        Self { all: SharedVec::new(0), open: ChunkedMap::new(), runs: ChunkedMap::new() }
     }
 
     pub(super) fn begin(&mut self, id: TransactionalId, version: TxnVersion, views: Views<'_>) {
@@ -72,10 +71,11 @@ impl History {
     /// Adds a value to the application's open transaction, if it has one.
     pub(super) fn on_send(&mut self, process: ProcessId, value: ValueId) {
         let Some(index) = self.open.get(&process).copied() else { return };
-        match self.runs.range_mut(..value).next_back() {
-            Some((_, (last, of))) if *of == index && last.0 + 1 == value.0 => *last = value,
-            _ => _ = self.runs.insert(value, (value, index)),
-        }
+        let first = match self.runs.range(..value).next_back() {
+            Some((first, (last, of))) if *of == index && last.0 + 1 == value.0 => *first,
+            _ => value,
+        };
+        self.runs.insert(first, (value, index));
     }
 
     /// Ends the application's open transaction, and returns its index.

@@ -1,9 +1,9 @@
 //! Transactions as the committed logs have them. A record's *fate* is the outcome of its producer's next marker in the
 //! same partition.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProducerId, TopicPartition};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::RecordBatch;
@@ -19,23 +19,23 @@ struct Log {
     /// Batches that a leader has appended and that are not committed. Those of a deposed leader may never be.
     uncommitted: Vec<Arc<RecordBatch>>,
     /// The committed batches that have no fate yet, by producer.
-    open: BTreeMap<ProducerId, Vec<Arc<RecordBatch>>>,
+    open: ChunkedMap<ProducerId, Vec<Arc<RecordBatch>>>,
     /// The offsets of aborted records.
     aborted: Ranges,
     /// The offset of each marker that ended a transaction, with that of the transaction's first record.
     markers: Vec<(u64, u64)>,
     /// The highest end offset of each producer's batches, markers and states.
-    ends: BTreeMap<ProducerId, u64>,
+    ends: ChunkedMap<ProducerId, u64>,
 }
 
 /// The transactional content of all partitions, by partition index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ledger {
-    logs: BTreeMap<usize, Log>,
+    logs: ChunkedMap<usize, Log>,
     /// The last committed state that names each producer id.
-    states: BTreeMap<ProducerId, Arc<TxnRecord>>,
+    states: ChunkedMap<ProducerId, Arc<TxnRecord>>,
     /// The partition and time of an admin client's last marker for an open transaction of each id.
-    pub(super) forced: BTreeMap<TransactionalId, (TopicPartition, Instant)>,
+    pub(super) forced: ChunkedMap<TransactionalId, (TopicPartition, Instant)>,
 }
 
 /// Returns the states in a batch of `__transaction_state`.

@@ -3,8 +3,7 @@
 //! A loss covers the id's transactions that begin before it is repaired. In a data partition, the id's next marker
 //! repairs it. In `__transaction_state`, an epoch above the lost ones does.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProducerId, Topic, TopicPartition};
 use faultline_types::kafka::transaction::{TransactionalId, TxnRecord};
 
@@ -22,7 +21,7 @@ struct Loss {
 
 /// The losses by id and partition.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Losses(BTreeMap<TransactionalId, BTreeMap<TopicPartition, Loss>>);
+pub(super) struct Losses(ChunkedMap<TransactionalId, ChunkedMap<TopicPartition, Loss>>);
 
 /// Stands for the index of a transaction that has not begun, which only an unrepaired loss covers.
 pub(super) const NEXT: usize = usize::MAX;

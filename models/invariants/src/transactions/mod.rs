@@ -17,9 +17,10 @@ pub(super) mod resolved;
 mod scope;
 pub(super) mod write_cycle;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, ProcessId, ProducerId, TopicPartition, ValueId};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::RecordBatch;
@@ -120,9 +121,9 @@ pub(super) struct TxnInvariants {
     ledger: Ledger,
     losses: Losses,
     /// The transactional producers, each with its id once it has begun a transaction.
-    ids: BTreeMap<ProcessId, Option<TransactionalId>>,
+    ids: ChunkedMap<ProcessId, Option<TransactionalId>>,
     /// The consumers with `isolation.level=read_committed`.
-    isolated: BTreeSet<ProcessId>,
+    isolated: ChunkedSet<ProcessId>,
     decision_stable: DecisionStable,
     exactly_once: ExactlyOnce,
     fence: Fence,
@@ -143,8 +144,8 @@ impl TxnInvariants {
             history: History::new(),
             ledger: Ledger::default(),
             losses: Losses::default(),
-            ids: BTreeMap::new(),
-            isolated: BTreeSet::new(),
+            ids: ChunkedMap::new(),
+            isolated: ChunkedSet::new(),
             decision_stable: DecisionStable::default(),
             exactly_once: ExactlyOnce::default(),
             fence: Fence::default(),

@@ -3,8 +3,7 @@
 //!
 //! A transaction counts as unresolved if it predates the recovery phase, or has outlived its timeout.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::kafka::transaction::{TransactionalId, TxnRecord, TxnState};
 use faultline_types::time::Instant;
 
@@ -18,9 +17,9 @@ pub(crate) const SOURCE: &str = "KIP-98, KIP-664";
 #[derive(Clone, Debug, Default)]
 pub(super) struct Resolved {
     /// The first unstable offset by partition and broker index, and since when the broker has had it as leader.
-    unstable: BTreeMap<(usize, usize), (u64, Instant)>,
+    unstable: ChunkedMap<(usize, usize), (u64, Instant)>,
     /// The ids that are Ongoing or in a Prepare state, and since when.
-    states: BTreeMap<TransactionalId, (TxnState, Instant)>,
+    states: ChunkedMap<TransactionalId, (TxnState, Instant)>,
 }
 
 impl Resolved {

@@ -1,8 +1,7 @@
 //! J-G0: pairs of committed transactions whose writes are ordered in a cycle. Kafka does not isolate writers from each
 //! other, so each pair is an allowed violation.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::kafka::transaction::Outcome;
 
 use super::history::History;
@@ -13,7 +12,7 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, G0; Adya's write cycle";
 
 /// The pairs of concurrent transactions in which the first wrote to some partition before the second.
 #[derive(Clone, Debug, Default)]
-pub(super) struct WriteCycle(BTreeSet<(usize, usize)>);
+pub(super) struct WriteCycle(ChunkedSet<(usize, usize)>);
 
 impl WriteCycle {
     /// Records that the transaction `later` wrote to a partition in which `earlier` is open.

@@ -2,8 +2,7 @@
 //!
 //! Real brokers do not report this. A log without an entry belongs to the first incarnation.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::TopicPartition;
 
 /// The last report about a broker's log of some partition.
@@ -19,9 +18,9 @@ pub(crate) struct Holding {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Holdings {
     /// By broker index and partition name.
-    logs: BTreeMap<(usize, TopicPartition), Holding>,
+    logs: ChunkedMap<(usize, TopicPartition), Holding>,
     /// The stored leader epoch at the last deletion of each log, by broker index and partition index.
-    deleted_in: BTreeMap<(usize, usize), i32>,
+    deleted_in: ChunkedMap<(usize, usize), i32>,
 }
 
 impl Holdings {

@@ -3,8 +3,7 @@
 //!
 //! Each event covers one partition, up to the offset that it had reached when its replicas agreed on one log again.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::LeaderAndIsr;
@@ -70,7 +69,7 @@ struct Partition {
     /// The reason for its latest allowed loss of committed records.
     loss: Option<Permit>,
     /// The offsets that were acknowledged to producers whose coordinator had lost their epoch.
-    reissued: BTreeMap<u64, Permit>,
+    reissued: ChunkedMap<u64, Permit>,
     unclean: Vec<Unclean>,
     hazards: Vec<LossWindow>,
 }

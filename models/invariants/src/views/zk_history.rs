@@ -9,9 +9,9 @@
 //! tail. A tail that the next established leader lacks is dead: it is never committed, even if a server applies it
 //! later.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, Zxid};
 use faultline_types::shared_log::SharedLog;
 use faultline_types::zk::protocol::Txn;
@@ -28,7 +28,7 @@ pub(crate) struct ZkHistory {
     /// Committed transactions that some server has applied, each with a cumulative digest.
     committed: SharedLog<(Zxid, u64)>,
     /// Applied somewhere, not yet committed.
-    tail: BTreeMap<Zxid, Tail>,
+    tail: ChunkedMap<Zxid, Tail>,
     /// Per server the index in `committed` at which its next transaction is expected.
     cursors: Vec<usize>,
     /// Committed transactions not yet applied to the store view, in order.
@@ -190,10 +190,7 @@ impl ZkHistory {
 
     fn advance(&mut self, to: Zxid) {
         self.bound = self.bound.max(to);
-        while let Some(entry) = self.tail.first_entry()
-            && *entry.key() <= self.bound
-        {
-            let (zxid, tail) = entry.remove_entry();
+        while let Some((zxid, tail)) = self.tail.pop_first_if(|zxid| *zxid <= self.bound) {
             let Some(((_, digest), others)) = tail.applied.split_first() else { continue };
             self.committed.push((zxid, *digest));
             self.ready.push(tail.txn);

@@ -1,8 +1,8 @@
 //! The znodes after the committed transactions: which exist, and the data of each version.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::zk::protocol::{Txn, TxnBody};
 
@@ -37,7 +37,7 @@ impl Znode {
 /// All observed znodes, by path.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ZkNodes {
-    nodes: Arc<BTreeMap<Arc<str>, Znode>>,
+    nodes: Arc<ChunkedMap<Arc<str>, Znode>>,
 }
 
 impl ZkNodes {

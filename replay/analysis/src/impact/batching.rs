@@ -1,8 +1,7 @@
 //! Waits that a client's own settings ask for, which are not stalls.
 
-use std::collections::BTreeMap;
-
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
 use faultline_types::time::{Instant, Span};
@@ -15,7 +14,7 @@ pub(super) fn linger(config: &ProducerConfig) -> Span {
 }
 
 /// Returns the [`linger`] of each modelled producer.
-pub(super) fn lingers(deployment: &Deployment) -> BTreeMap<ProcessId, Span> {
+pub(super) fn lingers(deployment: &Deployment) -> ChunkedMap<ProcessId, Span> {
     let lingers = deployment.processes.iter().filter_map(|process| match &process.kind {
         ProcessKind::Producer { config, .. } => Some((process.id, linger(config))),
         ProcessKind::Consumer { transform, .. } => Some((process.id, linger(&transform.as_ref()?.producer))),

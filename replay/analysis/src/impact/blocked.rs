@@ -1,8 +1,8 @@
 //! Time that producing applications spent blocked in `send()`.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::config::ProducerConfig;
 use faultline_types::kafka::profile::ClientProfile;
@@ -20,14 +20,14 @@ use super::{BlockedProducer, STALL};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocked {
     /// Calls that have not returned: their start, and whether they wait for memory.
-    open: BTreeMap<ProcessId, (Instant, bool)>,
-    totals: BTreeMap<(ProcessId, bool), BlockedProducer>,
+    open: ChunkedMap<ProcessId, (Instant, bool)>,
+    totals: ChunkedMap<(ProcessId, bool), BlockedProducer>,
     /// Producers that have had metadata since their start. `rebootstrapped` holds those that later blocked for metadata
     /// again.
-    had_metadata: BTreeSet<ProcessId>,
-    rebootstrapped: BTreeSet<ProcessId>,
+    had_metadata: ChunkedSet<ProcessId>,
+    rebootstrapped: ChunkedSet<ProcessId>,
     /// Producers that blocked for metadata while a topic was deleted.
-    without_topic: BTreeMap<ProcessId, Obstacle>,
+    without_topic: ChunkedMap<ProcessId, Obstacle>,
 }
 
 impl Blocked {

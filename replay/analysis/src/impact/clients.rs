@@ -1,9 +1,9 @@
 //! Time in which clients were not running.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -15,9 +15,9 @@ use super::{Downtime, NoProducer, STALL};
 pub(super) struct Clients {
     start: Instant,
     /// Each client's cluster, and for a producer its index in `applications`.
-    clients: BTreeMap<ProcessId, (ClusterId, Option<usize>)>,
+    clients: ChunkedMap<ProcessId, (ClusterId, Option<usize>)>,
     applications: Vec<Application>,
-    down_since: BTreeMap<ProcessId, Instant>,
+    down_since: ChunkedMap<ProcessId, Instant>,
     downtime: Vec<Downtime>,
     no_producer: Vec<NoProducer>,
     /// Records that were due while no producer was running.
@@ -29,7 +29,7 @@ pub(super) struct Clients {
 #[derive(Clone, Debug, Default)]
 struct Application {
     records_per_second: u32,
-    running: BTreeSet<ProcessId>,
+    running: ChunkedSet<ProcessId>,
     idle: Option<(ClusterId, Instant)>,
 }
 
@@ -53,7 +53,7 @@ impl Clients {
             start,
             clients: clients.collect(),
             applications: applications.collect(),
-            down_since: BTreeMap::new(),
+            down_since: ChunkedMap::new(),
             downtime: Vec::new(),
             no_producer: Vec::new(),
             unsent: 0,

@@ -1,7 +1,6 @@
 //! Tracks whether `acks=all` would have acknowledged a record too. If so, a weaker `acks` did not cause its loss.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{TopicPartition, ValueId};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::Acks;
@@ -16,7 +15,7 @@ use crate::verdict::losses::Acknowledged;
 pub(super) struct Commitment {
     partitions: ByPartition<Partition>,
     /// The offsets of records, from the first send with `acks=0` on, since its producer does not learn them.
-    offsets: Option<BTreeMap<ValueId, u64>>,
+    offsets: Option<ChunkedMap<ValueId, u64>>,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Failures of coordination: split brain, elections without a winner, and rebalances that do not complete.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
 use faultline_types::observation::{GroupState, Observation, Observed, QuorumRole, ZkRole};
 use faultline_types::time::{Instant, Span};
@@ -25,15 +25,15 @@ pub(super) struct Control {
     log: CommittedLog,
     /// The moment at which the committed metadata log last grew.
     committed: Instant,
-    zookeeper_leaders: BTreeSet<ProcessId>,
+    zookeeper_leaders: ChunkedSet<ProcessId>,
     /// ZooKeeper servers that won a vote and are gathering a quorum.
-    zookeeper_candidates: BTreeSet<ProcessId>,
+    zookeeper_candidates: ChunkedSet<ProcessId>,
     /// Epochs of the metadata quorum that have a candidate and no leader so far.
-    leaderless_epochs: BTreeSet<i32>,
+    leaderless_epochs: ChunkedSet<i32>,
     failed_zookeeper_elections: u64,
     open: Option<OpenStall>,
     stalls: Vec<(MetadataStall, Samples)>,
-    groups: BTreeMap<(Group, ProcessId), GroupState>,
+    groups: ChunkedMap<(Group, ProcessId), GroupState>,
     failed_rebalances: u64,
     causes: Vec<Cause>,
 }

@@ -1,8 +1,8 @@
 //! Records that are in their partition's log, but that a transaction or a mirror has lost.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::mirror::Mirror;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, FaultId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::config::OffsetReset;
 
@@ -15,7 +15,7 @@ use crate::verdict::losses::{Acknowledged, Losses};
 
 /// Adds these losses and their causes. `clusters` has the state and the logs of each cluster, by id, and `stalled_by` the
 /// faults behind the longest stall of each mirror.
-pub(super) fn add(clusters: &[(&State, &Losses)], stalled_by: &[BTreeSet<FaultId>], impact: &mut Impact) {
+pub(super) fn add(clusters: &[(&State, &Losses)], stalled_by: &[ChunkedSet<FaultId>], impact: &mut Impact) {
     for (id, (state, logs)) in (0..).map(ClusterId).zip(clusters) {
         of_transactions(id, state, logs, impact);
     }
@@ -26,7 +26,7 @@ pub(super) fn add(clusters: &[(&State, &Losses)], stalled_by: &[BTreeSet<FaultId
 
 /// The summary already counts these records.
 fn of_transactions(cluster: ClusterId, state: &State, logs: &Losses, impact: &mut Impact) {
-    let mut kinds: BTreeMap<_, (Acknowledged, u64)> = BTreeMap::new();
+    let mut kinds: ChunkedMap<_, (Acknowledged, u64)> = ChunkedMap::new();
     for (partition, record, how) in logs.dropped() {
         kinds.entry((partition, how)).or_insert((record, 0)).1 += 1;
     }
@@ -49,18 +49,18 @@ fn of_transactions(cluster: ClusterId, state: &State, logs: &Losses, impact: &mu
 }
 
 /// A mirror has lost the records that its target lacks although it has later ones.
-fn of_mirror(mirror: &Mirror, faults: &BTreeSet<FaultId>, clusters: &[(&State, &Losses)], impact: &mut Impact) {
+fn of_mirror(mirror: &Mirror, faults: &ChunkedSet<FaultId>, clusters: &[(&State, &Losses)], impact: &mut Impact) {
     let scenario = &clusters[0].0.scenario;
     let [(state, source), (_, target)] = [mirror.from, mirror.to].map(|id| clusters[usize::from(id.0)]);
     let (partitions, copies) = scenario.mirrored(mirror);
     for (partition, copy) in partitions.into_iter().zip(copies) {
-        let copied: BTreeSet<ValueId> = log(target, copy).collect();
+        let copied: ChunkedSet<ValueId> = log(target, copy).collect();
         // A topic that keeps its name also holds the records that came from the target.
-        let own: BTreeMap<_, _> = source.acknowledged_in(partition).map(|record| (record.value, record)).collect();
+        let own: ChunkedMap<_, _> = source.acknowledged_in(partition).map(|record| (record.value, record)).collect();
         let mut passed: Vec<_> = log(source, partition).filter_map(|value| own.get(&value)).collect();
         let is_missing = |record: &&Acknowledged| !copied.contains(&record.value);
         passed.retain(|it| !(is_missing(it) && it.offset.is_some_and(|offset| source.is_removed(partition, offset))));
-        let mut seen = BTreeSet::new();
+        let mut seen = ChunkedSet::new();
         passed.retain(|record| seen.insert(record.value));
         passed.truncate(passed.iter().rposition(|record| !is_missing(record)).unwrap_or(0));
         let starts_late = mirror.config.consumer.auto_offset_reset == OffsetReset::Latest;

@@ -1,9 +1,8 @@
 //! Consumers that stopped reading a partition because they had no valid position.
 
-use std::collections::BTreeMap;
-
 use faultline_invariants::Invariant;
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::config::OffsetReset;
 use faultline_types::observation::{Observation, Observed};
@@ -15,7 +14,7 @@ use crate::verdict::checker::{CheckResults, in_order};
 
 /// The partitions that consumers have given up, each with the time and the invalid position.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Halts(BTreeMap<(TopicPartition, ProcessId), (Instant, Option<u64>)>);
+pub(super) struct Halts(ChunkedMap<(TopicPartition, ProcessId), (Instant, Option<u64>)>);
 
 impl Halts {
     pub(super) fn observe(&mut self, seen: &Observed) {

@@ -1,9 +1,9 @@
 //! Detects the readers that have stopped because their application moved to another cluster.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::observation::{Observation, Observed};
 
@@ -12,10 +12,10 @@ use super::Reader;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Handover {
     /// The clusters whose clients wait for a failover.
-    standby: BTreeSet<ClusterId>,
+    standby: ChunkedSet<ClusterId>,
     /// The consumers of each reader.
-    readers: BTreeMap<(ClusterId, Reader), Vec<ProcessId>>,
-    running: BTreeSet<ProcessId>,
+    readers: ChunkedMap<(ClusterId, Reader), Vec<ProcessId>>,
+    running: ChunkedSet<ProcessId>,
     /// Whether a failback has begun. It stops the standby's clients before it starts the others.
     fails_back: bool,
     /// Whether a redirect has begun. It moves the clients back when it ends.
@@ -25,7 +25,7 @@ pub(super) struct Handover {
 impl Handover {
     pub(super) fn new(scenario: &Scenario, deployment: &Deployment) -> Self {
         let standby = scenario.cluster_ids().filter(|id| scenario.seen_from(*id).workload.stands_by).collect();
-        let mut readers: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut readers: ChunkedMap<_, Vec<_>> = ChunkedMap::new();
         for process in &deployment.processes {
             if let ProcessKind::Consumer { group, .. } = &process.kind {
                 let reader = group.clone().map_or(Reader::Consumer(process.id), Reader::Group);

@@ -1,8 +1,7 @@
 //! Attributes each lost record to the leader change that lost it.
 
-use std::collections::BTreeMap;
-
 use faultline_scenario::node_options::readers;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::Resource;
@@ -29,16 +28,16 @@ const REQUEST_LIFETIME: Span = Span::from_secs(60);
 #[derive(Clone, Debug, Default)]
 pub(super) struct LossCauses {
     /// The time of each broker's last crash that destroyed data, and whether the whole disk was lost.
-    crashes: BTreeMap<ProcessId, (Instant, bool)>,
+    crashes: ChunkedMap<ProcessId, (Instant, bool)>,
     /// The fault behind each of those crashes.
-    crash_faults: BTreeMap<ProcessId, Option<FaultId>>,
+    crash_faults: ChunkedMap<ProcessId, Option<FaultId>>,
     /// The step that gave a broker its empty disk.
-    replaced: BTreeMap<ProcessId, StepName>,
-    latest: BTreeMap<TopicPartition, Election>,
+    replaced: ChunkedMap<ProcessId, StepName>,
+    latest: ChunkedMap<TopicPartition, Election>,
     /// Elections that lost records, each with the time of its latest loss.
-    lossy: BTreeMap<TopicPartition, Vec<(Election, Instant)>>,
+    lossy: ChunkedMap<TopicPartition, Vec<(Election, Instant)>>,
     /// Elections at which the logs were unknown, as on real hosts. Any of them may have lost records.
-    suspect: BTreeMap<TopicPartition, Vec<Election>>,
+    suspect: ChunkedMap<TopicPartition, Vec<Election>>,
     commitment: Commitment,
     has_seen_logs: bool,
     has_seen_acknowledgements: bool,
@@ -157,7 +156,7 @@ impl LossCauses {
 
     /// The lost records by partition and cause, and one sentence per kind of cause.
     pub(super) fn finish(&self, losses: &Losses, cluster: ClusterId, state: &State) -> (Vec<RecordLoss>, Vec<Cause>) {
-        let mut buckets: BTreeMap<(TopicPartition, Vec<CauseId>), Bucket> = BTreeMap::new();
+        let mut buckets: ChunkedMap<(TopicPartition, Vec<CauseId>), Bucket> = ChunkedMap::new();
         for (partition, record) in losses.missing() {
             let mut lossy = self.lossy.get(&partition).into_iter().flatten();
             let offset = self.commitment.offset(&record);
@@ -187,7 +186,7 @@ impl LossCauses {
                 bucket.last = record.at;
             }
         }
-        let mut kinds: BTreeMap<CauseId, (u64, &Bucket)> = BTreeMap::new();
+        let mut kinds: ChunkedMap<CauseId, (u64, &Bucket)> = ChunkedMap::new();
         for (id, bucket) in buckets.iter().flat_map(|((_, ids), bucket)| ids.iter().map(move |id| (*id, bucket))) {
             let (records, largest) = kinds.entry(id).or_insert((0, bucket));
             *records += bucket.records;

@@ -1,9 +1,9 @@
 //! The changes that an operator has made to a cluster, each with the step that made it.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_scenario::cluster::Kafka;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, ElectionType};
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, Resource, Throttle};
@@ -28,17 +28,17 @@ pub(super) struct Operations {
     /// The steps that have begun, oldest first.
     begun: Vec<Begun>,
     /// The dynamic configuration that each broker has applied since it started.
-    applied: BTreeMap<ProcessId, Arc<DynamicConfigs>>,
+    applied: ChunkedMap<ProcessId, Arc<DynamicConfigs>>,
     /// Brokers that run other binaries or another `server.properties` than the scenario specifies.
-    installed: BTreeMap<ProcessId, Installed>,
+    installed: ChunkedMap<ProcessId, Installed>,
     /// The step that last changed each dynamic property.
-    setters: BTreeMap<(Resource, String), StepName>,
-    pub(super) removed: BTreeMap<ProcessId, StepName>,
-    pub(super) deleted: BTreeMap<Topic, StepName>,
+    setters: ChunkedMap<(Resource, String), StepName>,
+    pub(super) removed: ChunkedMap<ProcessId, StepName>,
+    pub(super) deleted: ChunkedMap<Topic, StepName>,
     /// Processes that have taken over a broker's address and have not registered yet.
-    pub(super) successors: BTreeMap<BrokerId, (ProcessId, StepName)>,
+    pub(super) successors: ChunkedMap<BrokerId, (ProcessId, StepName)>,
     /// The latest request for an unclean election of each partition.
-    pub(super) unclean_requests: BTreeMap<TopicPartition, (Instant, StepName)>,
+    pub(super) unclean_requests: ChunkedMap<TopicPartition, (Instant, StepName)>,
 }
 
 #[derive(Clone, Debug)]

@@ -1,8 +1,8 @@
 //! Delivery to consumers: delay and skipped records, per reader and partition.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::cleanup::events::CleanupEvent;
@@ -34,7 +34,7 @@ const LASTING_DELAY: Span = Span::from_secs(20);
 pub(super) struct Reads {
     cluster: ClusterId,
     /// Each consumer's index in `readers`.
-    consumers: BTreeMap<ProcessId, usize>,
+    consumers: ChunkedMap<ProcessId, usize>,
     readers: Vec<Reader>,
     /// The subscription of each of the `readers`.
     subscriptions: Vec<Subscription>,
@@ -43,23 +43,23 @@ pub(super) struct Reads {
     /// Storage that the readers' lists of delivered records share.
     delivered: ByPartition<ChunkPool<ValueId>>,
     /// The first offset that each mirror has yet to copy.
-    mirrors: BTreeMap<(TopicPartition, usize), u64>,
+    mirrors: ChunkedMap<(TopicPartition, usize), u64>,
     /// Records that were sent with `acks=0`. They count as acknowledged when a leader appends them.
-    unconfirmed: BTreeSet<ValueId>,
+    unconfirmed: ChunkedSet<ValueId>,
     /// Partitions that were added, and topics that were deleted and perhaps created again, while readers ran. All their
     /// records are meant for those readers.
-    added: BTreeSet<TopicPartition>,
-    deleted: BTreeMap<Topic, StepName>,
+    added: ChunkedSet<TopicPartition>,
+    deleted: ChunkedMap<Topic, StepName>,
     /// The consumers with `isolation.level=read_committed`, each with the usual lag of the last stable offset.
-    isolated: BTreeMap<ProcessId, Span>,
+    isolated: ChunkedMap<ProcessId, Span>,
 }
 
 /// The partitions that a reader is expected to read, and from when.
 #[derive(Clone, Debug, Default)]
 struct Subscription {
-    partitions: BTreeSet<TopicPartition>,
+    partitions: ChunkedSet<TopicPartition>,
     /// The topics of a group, which also reads the partitions that are added to them.
-    topics: BTreeSet<Topic>,
+    topics: ChunkedSet<Topic>,
     /// The first consumer to start, and when. A standby has none.
     started: Option<(ProcessId, Instant)>,
     /// The time at which the application moved to another cluster or host.
@@ -113,7 +113,7 @@ struct Jump {
 
 impl Reads {
     pub(super) fn new(cluster: ClusterId, state: &State) -> Self {
-        let mut consumers = BTreeMap::new();
+        let mut consumers = ChunkedMap::new();
         let mut readers = Vec::new();
         let mut subscriptions = Vec::new();
         for process in state.deployment.own() {
@@ -138,11 +138,11 @@ impl Reads {
             cursors,
             logs,
             delivered: ByPartition::default(),
-            mirrors: BTreeMap::new(),
-            unconfirmed: BTreeSet::new(),
-            added: BTreeSet::new(),
-            deleted: BTreeMap::new(),
-            isolated: BTreeMap::new(),
+            mirrors: ChunkedMap::new(),
+            unconfirmed: ChunkedSet::new(),
+            added: ChunkedSet::new(),
+            deleted: ChunkedMap::new(),
+            isolated: ChunkedMap::new(),
         }
     }
 
@@ -438,8 +438,8 @@ impl Reads {
     }
 
     /// Returns the current lag of each reader that is expected to read.
-    pub(super) fn lags(&self) -> BTreeMap<Reader, u64> {
-        let mut lags = BTreeMap::new();
+    pub(super) fn lags(&self) -> ChunkedMap<Reader, u64> {
+        let mut lags = ChunkedMap::new();
         for ((index, partition), cursor) in self.cursors.iter() {
             if let Some(log) = self.logs.get(partition).filter(|_| self.subscriptions[index].retired.is_none()) {
                 *lags.entry(self.readers[index].clone()).or_default() += log.end.saturating_sub(cursor.unread);
@@ -449,8 +449,8 @@ impl Reads {
     }
 
     /// Returns the progress of each reader in a run that ends `now`.
-    pub(super) fn progress(&self, now: Instant, losses: &Losses) -> BTreeMap<Reader, ReaderProgress> {
-        let mut all: BTreeMap<Reader, ReaderProgress> = BTreeMap::new();
+    pub(super) fn progress(&self, now: Instant, losses: &Losses) -> ChunkedMap<Reader, ReaderProgress> {
+        let mut all: ChunkedMap<Reader, ReaderProgress> = ChunkedMap::new();
         for ((index, partition), cursor) in self.cursors.iter() {
             let progress = all.entry(self.readers[index].clone()).or_default();
             progress.partitions += 1;
@@ -493,7 +493,7 @@ impl Reads {
         }
         let delayed = self.cursors.values().filter(|cursor| !cursor.stalls.is_empty());
         let mut causes = stall::causes(delayed.flat_map(|cursor| cursor.samples.iter()), Symptom::ConsumerDelay, state);
-        let mut named = BTreeSet::new();
+        let mut named = ChunkedSet::new();
         let cause = |skip: &Skip| {
             let cause = skip_cause(skip, self.deleted.get(&skip.partition.topic), state);
             let reader = self.readers.iter().position(|reader| *reader == skip.reader);

@@ -1,12 +1,13 @@
 //! Feeds observations to the parts of the measurement, and assembles their results.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_invariants::{Invariant, Outcome};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::schedule::Schedule;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{Observation, Observed};
@@ -75,7 +76,7 @@ struct Cluster {
     writes: Writes,
     blocked: Blocked,
     /// Diagnoses by producer, partition and start of the wait.
-    samples: BTreeMap<(ProcessId, TopicPartition, Instant), Samples>,
+    samples: ChunkedMap<(ProcessId, TopicPartition, Instant), Samples>,
     /// The first record since the last sample that was acknowledged late, and the diagnoses of such records. Steady
     /// but slow acknowledgements make no stall.
     late_write: Option<(ProcessId, TopicPartition)>,
@@ -83,7 +84,7 @@ struct Cluster {
     next_sample: Instant,
     reads: Reads,
     commits: CommitStalls,
-    commit_samples: BTreeMap<ProcessId, Episodes>,
+    commit_samples: ChunkedMap<ProcessId, Episodes>,
     /// Set if the clients are real.
     applications: Option<Applications>,
     /// Set if they are those of a session, whose journal shows more than their observations.
@@ -117,9 +118,9 @@ impl Recorder {
                 metrics: Figures::new(start),
                 writes: Writes::for_scenario(scenario),
                 blocked: Blocked::default(),
-                samples: BTreeMap::new(),
+                samples: ChunkedMap::new(),
                 late_write: None,
-                commit_samples: BTreeMap::new(),
+                commit_samples: ChunkedMap::new(),
                 slow_writes: Samples::default(),
                 next_sample: start,
                 reads: Reads::new(id, &state),
@@ -351,7 +352,7 @@ impl Inspector for Recorder {
 /// Counts the partitions that steps left impaired or moving at the end of the run, and returns one cause of each kind.
 fn unsettled(state: &State, impact: &mut Impact) -> Vec<Cause> {
     let diagnosis = Diagnosis::new(state);
-    let mut reasons: BTreeMap<CauseId, Reason> = BTreeMap::new();
+    let mut reasons: ChunkedMap<CauseId, Reason> = ChunkedMap::new();
     for id in state.operated_partitions() {
         let is_moving = state.operations.metadata.assignment(id).is_some_and(|it| it.is_moving());
         let reason = diagnosis.missing_replica(id).filter(|it| is_moving || matches!(it, Reason::Operation(_)));
@@ -542,7 +543,7 @@ impl Cluster {
         impact.metadata_stalls.extend(coordination.stalls);
         impact.replication.push(state.replication(now));
         let workload = &state.scenario.workload;
-        let written: BTreeSet<_> = workload.producers.iter().flat_map(|entry| workload.topics_of(entry)).collect();
+        let written: ChunkedSet<_> = workload.producers.iter().flat_map(|entry| workload.topics_of(entry)).collect();
         match self.applications {
             Some(applications) => {
                 impact.partitions.push(partitions_written);

@@ -1,9 +1,9 @@
 //! Periods in which most of a producer's writes are slow. Late but steady acknowledgements make no long stall.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -55,11 +55,11 @@ const IDLE: Span = Span::from_secs(5);
 #[derive(Clone, Debug)]
 pub(super) struct Promptness {
     start: Instant,
-    lingers: BTreeMap<ProcessId, Span>,
+    lingers: ChunkedMap<ProcessId, Span>,
     /// The latency of each real client's last acknowledgement.
-    real_latencies: BTreeMap<ProcessId, Span>,
+    real_latencies: ChunkedMap<ProcessId, Span>,
     /// The seconds with a send, in order. Each record counts twice: for its producer as a whole, and for its partition.
-    by_producer: BTreeMap<ProcessId, Vec<Second>>,
+    by_producer: ChunkedMap<ProcessId, Vec<Second>>,
     by_partition: ByClient<ProcessId, Vec<Second>>,
 }
 
@@ -84,7 +84,7 @@ impl Promptness {
                 .filter(|it| it.kind == ProcessKind::Application)
                 .map(|it| (it.id, Span::ZERO))
                 .collect(),
-            by_producer: BTreeMap::new(),
+            by_producer: ChunkedMap::new(),
             by_partition: ByClient::default(),
         }
     }

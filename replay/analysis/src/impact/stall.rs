@@ -1,7 +1,6 @@
 //! Selects the main causes among the chains that were sampled during stalls.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::FaultId;
 use faultline_types::time::{Instant, Span};
 
@@ -19,7 +18,7 @@ const LONG_BLOCK: Span = Span::from_secs(30);
 /// The chains seen during one stall, each with its first moment and its number of samples.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Samples {
-    chains: BTreeMap<Chain, (Instant, u64)>,
+    chains: ChunkedMap<Chain, (Instant, u64)>,
     count: u64,
 }
 
@@ -51,7 +50,7 @@ impl Samples {
     pub(super) fn main(&self) -> Vec<(&Chain, Instant, Span)> {
         // Chains of one kind differ in details, such as the number of replicas that are down. Report the most frequent
         // one for each kind.
-        let mut kinds: BTreeMap<CauseId, (u64, &Chain, Instant, u64)> = BTreeMap::new();
+        let mut kinds: ChunkedMap<CauseId, (u64, &Chain, Instant, u64)> = ChunkedMap::new();
         for (chain, (at, samples)) in &self.chains {
             let (most, commonest, first, all) = kinds.entry(chain.id()).or_insert((0, chain, *at, 0));
             *all += samples;

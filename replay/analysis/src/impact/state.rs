@@ -1,10 +1,11 @@
 //! The current state of one cluster, as far as a diagnosis needs it.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, FaultId, Group, HostId, MemberId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::{Acks, ProducerConfig};
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
@@ -30,28 +31,28 @@ pub(super) struct State {
     pub(super) topics: TopicNames,
     pub(super) operations: Operations,
     /// The process that registered last under each broker's id.
-    brokers: BTreeMap<BrokerId, ProcessId>,
+    brokers: ChunkedMap<BrokerId, ProcessId>,
     /// Brokers that wait for a step to add them.
-    standby: BTreeSet<ProcessId>,
+    standby: ChunkedSet<ProcessId>,
     /// The smallest `min.insync.replicas` in the brokers' initial files.
     initial_min_isr: usize,
     has_strict_min_isr: bool,
     /// Partitions that steps added.
-    added: BTreeSet<TopicPartition>,
+    added: ChunkedSet<TopicPartition>,
     pub(super) now: Instant,
     /// End of the warm-up.
     pub(super) start: Instant,
-    pub(super) absent: BTreeMap<ProcessId, Absence>,
+    pub(super) absent: ChunkedMap<ProcessId, Absence>,
     /// The first time that each committed offset expired.
-    pub(super) expired_offsets: BTreeMap<(Group, TopicPartition), Instant>,
+    pub(super) expired_offsets: ChunkedMap<(Group, TopicPartition), Instant>,
     /// Running brokers with a failed log directory, and the fault that made it fail.
-    pub(super) failed_dirs: BTreeMap<ProcessId, Option<FaultId>>,
+    pub(super) failed_dirs: ChunkedMap<ProcessId, Option<FaultId>>,
     pub(super) faults: Faults,
     /// The last time that a fault began or ended.
     pub(super) last_fault: Option<Instant>,
     pub(super) voters: Vec<ProcessId>,
     /// Voters that can no longer vote because they lost their disk (KIP-853).
-    pub(super) without_vote: BTreeSet<ProcessId>,
+    pub(super) without_vote: ChunkedSet<ProcessId>,
     zookeeper_leader: Option<ProcessId>,
     /// The controller with the highest epoch, while it is active.
     pub(super) controller: Option<ProcessId>,
@@ -59,20 +60,20 @@ pub(super) struct State {
     pub(super) last_controller: Option<ProcessId>,
     controller_epoch: i32,
     /// The time of each producer's last acknowledgement from each leader.
-    pub(super) last_acks: BTreeMap<(ProcessId, ProcessId), Instant>,
+    pub(super) last_acks: ChunkedMap<(ProcessId, ProcessId), Instant>,
     /// MirrorMaker workers with a failed task, and its error.
-    pub(super) failed_tasks: BTreeMap<ProcessId, ErrorCode>,
+    pub(super) failed_tasks: ChunkedMap<ProcessId, ErrorCode>,
     /// MirrorMaker workers that withhold the tasks of a departed one.
-    pub(super) withholding: BTreeSet<ProcessId>,
+    pub(super) withholding: ChunkedSet<ProcessId>,
     /// The fault behind each harmed session at the last inspection. Facts are not available when an observation arrives.
-    pub(super) harmed_sessions: BTreeMap<ProcessId, FaultId>,
+    pub(super) harmed_sessions: ChunkedMap<ProcessId, FaultId>,
     /// Groups that are in a rebalance.
-    pub(super) rebalancing: BTreeSet<Group>,
+    pub(super) rebalancing: ChunkedSet<Group>,
     /// The process behind each member that has had an assignment.
-    pub(super) member_processes: BTreeMap<MemberId, ProcessId>,
-    pub(super) partitions: BTreeMap<TopicPartition, Partition>,
+    pub(super) member_processes: ChunkedMap<MemberId, ProcessId>,
+    pub(super) partitions: ChunkedMap<TopicPartition, Partition>,
     /// The `acks` of each real client's latest record.
-    pub(super) real_acks: BTreeMap<ProcessId, Acks>,
+    pub(super) real_acks: ChunkedMap<ProcessId, Acks>,
 }
 
 /// Reason why a process does not serve.
@@ -120,7 +121,7 @@ pub(super) struct Lowered {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Partition {
-    pub(super) replicas: BTreeSet<ProcessId>,
+    pub(super) replicas: ChunkedSet<ProcessId>,
     /// The leader of the highest epoch, even if it has failed since.
     pub(super) leader: Option<ProcessId>,
     epoch: i32,
@@ -129,7 +130,7 @@ pub(super) struct Partition {
     /// The ISR as that leader sees it, pending additions included.
     pub(super) isr: Vec<ProcessId>,
     /// Producers whose last write was rejected with INVALID_TIMESTAMP.
-    pub(super) rejects_timestamps_of: BTreeSet<ProcessId>,
+    pub(super) rejects_timestamps_of: ChunkedSet<ProcessId>,
     /// The effect of a step that keeps the partition from electing a leader.
     pub(super) obstacle: Option<Obstacle>,
     pub(super) lowered: Vec<Lowered>,
@@ -171,29 +172,29 @@ impl State {
             standby: standby.filter_map(|broker| deployment.broker(broker.id)).collect(),
             initial_min_isr: scenario.cluster.kafka.min_isr(u32::MAX) as usize,
             has_strict_min_isr: scenario.cluster.kafka.has_strict_min_isr(),
-            added: BTreeSet::new(),
+            added: ChunkedSet::new(),
             scenario,
             deployment,
             now: Instant::ZERO,
             start,
-            absent: BTreeMap::new(),
-            expired_offsets: BTreeMap::new(),
-            failed_dirs: BTreeMap::new(),
+            absent: ChunkedMap::new(),
+            expired_offsets: ChunkedMap::new(),
+            failed_dirs: ChunkedMap::new(),
             faults: Faults::default(),
             last_fault: None,
             last_controller: None,
-            harmed_sessions: BTreeMap::new(),
-            last_acks: BTreeMap::new(),
-            failed_tasks: BTreeMap::new(),
-            withholding: BTreeSet::new(),
-            rebalancing: BTreeSet::new(),
-            member_processes: BTreeMap::new(),
-            without_vote: BTreeSet::new(),
+            harmed_sessions: ChunkedMap::new(),
+            last_acks: ChunkedMap::new(),
+            failed_tasks: ChunkedMap::new(),
+            withholding: ChunkedSet::new(),
+            rebalancing: ChunkedSet::new(),
+            member_processes: ChunkedMap::new(),
+            without_vote: ChunkedSet::new(),
             zookeeper_leader: None,
             controller: None,
             controller_epoch: -1,
-            partitions: BTreeMap::new(),
-            real_acks: BTreeMap::new(),
+            partitions: ChunkedMap::new(),
+            real_acks: ChunkedMap::new(),
         }
     }
 
@@ -662,6 +663,6 @@ impl State {
     }
 }
 
-fn processes(brokers: &BTreeMap<BrokerId, ProcessId>, ids: &[BrokerId]) -> impl Iterator<Item = ProcessId> {
+fn processes(brokers: &ChunkedMap<BrokerId, ProcessId>, ids: &[BrokerId]) -> impl Iterator<Item = ProcessId> {
     ids.iter().filter_map(|id| brokers.get(id).copied())
 }

@@ -3,9 +3,10 @@
 //! Similar observations that are close in time become one event with a count. For example, a broker failure may move a
 //! hundred partitions, but an operator wants to read only one line.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId, SessionId, TopicPartition};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::kraft::voters::Voters;
@@ -71,16 +72,16 @@ pub struct Timeline {
     names: Names,
     entries: Vec<Entry>,
     /// The latest entry of each kind that can still grow, with the partitions that it covers.
-    open: BTreeMap<Kind, (usize, BTreeSet<TopicPartition>)>,
+    open: ChunkedMap<Kind, (usize, ChunkedSet<TopicPartition>)>,
     faults: ActiveFaults<()>,
-    session_owners: BTreeMap<SessionId, ProcessId>,
+    session_owners: ChunkedMap<SessionId, ProcessId>,
     zk_leader: Option<ProcessId>,
-    leaders: BTreeMap<TopicPartition, ProcessId>,
+    leaders: ChunkedMap<TopicPartition, ProcessId>,
     /// Leader epoch and size of each ISR.
-    isr: BTreeMap<TopicPartition, (i32, usize)>,
-    active: BTreeSet<ProcessId>,
+    isr: ChunkedMap<TopicPartition, (i32, usize)>,
+    active: ChunkedSet<ProcessId>,
     /// ActiveControllerCount as each site's monitoring sees it.
-    seen: BTreeMap<Arc<str>, u32>,
+    seen: ChunkedMap<Arc<str>, u32>,
     log: CommittedLog,
     voters: Option<Voters>,
     /// Whether it measures write stalls and losses itself, because the run has no recorder.
@@ -142,14 +143,14 @@ impl Timeline {
             guests: GuestLines::default(),
             names,
             entries: Vec::new(),
-            open: BTreeMap::new(),
+            open: ChunkedMap::new(),
             faults: ActiveFaults::default(),
-            session_owners: BTreeMap::new(),
+            session_owners: ChunkedMap::new(),
             zk_leader: None,
-            leaders: BTreeMap::new(),
-            isr: BTreeMap::new(),
-            active: BTreeSet::new(),
-            seen: BTreeMap::new(),
+            leaders: ChunkedMap::new(),
+            isr: ChunkedMap::new(),
+            active: ChunkedSet::new(),
+            seen: ChunkedMap::new(),
             log: CommittedLog::default(),
             voters: None,
             tracks_sends: true,
@@ -438,7 +439,7 @@ impl Timeline {
     fn merge(&mut self, at: Instant, kind: Kind, new: Event) -> &mut Event {
         let open = self.open.get(&kind).map(|(index, _)| *index);
         let index = open.filter(|index| at - self.entries[*index].1 <= kind.window()).unwrap_or_else(|| {
-            self.open.insert(kind, (self.entries.len(), BTreeSet::new()));
+            self.open.insert(kind, (self.entries.len(), ChunkedSet::new()));
             self.entries.push((at, at, new));
             self.entries.len() - 1
         });

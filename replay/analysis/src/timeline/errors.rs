@@ -1,8 +1,8 @@
 //! Counts of failed requests by error.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::kafka::protocol::ErrorCode;
 use serde::{Serialize, Serializer};
 
@@ -11,7 +11,7 @@ use super::grouped;
 /// Number of failures per error. A single kind of error prints as `REQUEST_TIMED_OUT`; several print as `15
 /// REQUEST_TIMED_OUT, 3 UNKNOWN_MEMBER_ID`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Errors(BTreeMap<ErrorCode, u64>);
+pub struct Errors(ChunkedMap<ErrorCode, u64>);
 
 impl Errors {
     /// Counts one failure.

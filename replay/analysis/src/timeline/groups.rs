@@ -1,7 +1,8 @@
 //! Timeline events of consumer groups: coordinators, membership, failed commits and lag.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -23,14 +24,14 @@ pub struct GroupTimeline {
     names: Names,
     entries: Vec<Entry>,
     /// The group of each consumer.
-    members: BTreeMap<ProcessId, Group>,
-    groups: BTreeMap<Group, Reading>,
+    members: ChunkedMap<ProcessId, Group>,
+    groups: ChunkedMap<Group, Reading>,
     /// End offset of each partition's acknowledged records. `looks` has the recent samples, oldest first.
-    ends: BTreeMap<TopicPartition, u64>,
-    looks: VecDeque<BTreeMap<TopicPartition, u64>>,
+    ends: ChunkedMap<TopicPartition, u64>,
+    looks: VecDeque<ChunkedMap<TopicPartition, u64>>,
     looked_at: Instant,
     /// The offset below which DeleteRecords has deleted each partition's records.
-    deleted_below: BTreeMap<TopicPartition, u64>,
+    deleted_below: ChunkedMap<TopicPartition, u64>,
 }
 
 /// State of one group.
@@ -38,7 +39,7 @@ pub struct GroupTimeline {
 struct Reading {
     coordinator: Option<(ProcessId, TopicPartition)>,
     is_reconciling: bool,
-    positions: BTreeMap<TopicPartition, u64>,
+    positions: ChunkedMap<TopicPartition, u64>,
     lag: Option<Episode>,
     /// Timeline index and errors of the commits that have failed since the last successful one.
     failing: Option<(usize, Errors)>,
@@ -59,10 +60,10 @@ impl GroupTimeline {
         Self {
             names,
             entries: Vec::new(),
-            members: BTreeMap::new(),
-            deleted_below: BTreeMap::new(),
-            groups: BTreeMap::new(),
-            ends: BTreeMap::new(),
+            members: ChunkedMap::new(),
+            deleted_below: ChunkedMap::new(),
+            groups: ChunkedMap::new(),
+            ends: ChunkedMap::new(),
             looks: VecDeque::new(),
             looked_at: Instant::ZERO,
         }

@@ -1,15 +1,15 @@
 //! The timeline's lines for the reports of guests.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::guest::{INVARIANT_PREFIX, Report};
 use faultline_types::id::ProcessId;
 
 /// Selects the reports that get a line. Of a series of failed operations, only the first and the next success do.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GuestLines {
-    failing: BTreeSet<(ProcessId, Arc<str>)>,
+    failing: ChunkedSet<(ProcessId, Arc<str>)>,
 }
 
 impl GuestLines {

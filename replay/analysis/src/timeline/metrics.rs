@@ -1,7 +1,6 @@
 //! Metrics of a run: availability, latency, failovers and recovery.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::observation::{Observation, Observed, ZkRole};
@@ -30,11 +29,11 @@ pub struct Figures {
     counts: Counts,
     waiting: ByPartition<Waiting>,
     waiting_for_any: Waiting,
-    producers: BTreeMap<ProcessId, Waiting>,
-    leaders: BTreeMap<TopicPartition, ProcessId>,
+    producers: ChunkedMap<ProcessId, Waiting>,
+    leaders: ChunkedMap<TopicPartition, ProcessId>,
     /// Each partition's leader at the end of the warm-up, or its first leader after that.
-    first_leaders: BTreeMap<TopicPartition, ProcessId>,
-    isr: BTreeMap<TopicPartition, usize>,
+    first_leaders: ChunkedMap<TopicPartition, ProcessId>,
+    isr: ChunkedMap<TopicPartition, usize>,
     last_controller: Option<ProcessId>,
     polled: u64,
     /// Offset after the last record of the warm-up. Neither writes nor reads below it are counted.
@@ -180,10 +179,10 @@ impl Figures {
             counts: Counts::default(),
             waiting: ByPartition::default(),
             waiting_for_any: Waiting::default(),
-            producers: BTreeMap::new(),
-            leaders: BTreeMap::new(),
-            first_leaders: BTreeMap::new(),
-            isr: BTreeMap::new(),
+            producers: ChunkedMap::new(),
+            leaders: ChunkedMap::new(),
+            first_leaders: ChunkedMap::new(),
+            isr: ChunkedMap::new(),
             last_controller: None,
             polled: 0,
             warm_up_end: ByPartition::default(),
@@ -334,8 +333,8 @@ impl Figures {
     }
 }
 
-fn max_partitions_led(leaders: &BTreeMap<TopicPartition, ProcessId>) -> u64 {
-    let mut led: BTreeMap<ProcessId, u64> = BTreeMap::new();
+fn max_partitions_led(leaders: &ChunkedMap<TopicPartition, ProcessId>) -> u64 {
+    let mut led: ChunkedMap<ProcessId, u64> = ChunkedMap::new();
     leaders.values().for_each(|leader| *led.entry(*leader).or_default() += 1);
     led.into_values().max().unwrap_or(0)
 }

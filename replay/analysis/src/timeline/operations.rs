@@ -1,8 +1,9 @@
 //! Timeline events for an operator's steps and their effects.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition};
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Resource, Throttle};
 use faultline_types::observation::{Observation, Observed};
@@ -17,10 +18,10 @@ use super::metadata::{Change, Metadata, Stage, difference, is_step, properties};
 pub(super) struct OperationTimeline {
     pub(super) entries: Vec<Entry>,
     /// Start of each step that has begun.
-    began: BTreeMap<FaultId, Instant>,
-    ids: BTreeMap<ProcessId, BrokerId>,
+    began: ChunkedMap<FaultId, Instant>,
+    ids: ChunkedMap<ProcessId, BrokerId>,
     /// The configuration that each broker applied last, in any incarnation.
-    applied: BTreeMap<ProcessId, Arc<DynamicConfigs>>,
+    applied: ChunkedMap<ProcessId, Arc<DynamicConfigs>>,
 }
 
 impl OperationTimeline {
@@ -126,7 +127,7 @@ impl OperationTimeline {
         let is_throttle = |name: &str| {
             Throttle::ALL.iter().any(|side| name == side.rate_property() || name == side.replicas_property())
         };
-        let resources: BTreeSet<Resource> = old.iter().chain(configs.iter()).map(|(resource, _)| resource).collect();
+        let resources: ChunkedSet<Resource> = old.iter().chain(configs.iter()).map(|(resource, _)| resource).collect();
         for resource in resources.into_iter().filter(concerns) {
             let mut changes = difference(properties(&old, resource), properties(configs, resource));
             changes.retain(|name, _| !is_throttle(name));

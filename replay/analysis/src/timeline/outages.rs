@@ -1,8 +1,8 @@
 //! Timeline events for the impact on clients.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::deployment::Deployment;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::time::{Instant, Span};
 
@@ -38,7 +38,7 @@ pub(super) fn entries(mut stalls: Vec<WriteStall>, of: usize) -> Vec<Entry> {
 
 /// Returns one event for each set of producers that stalled on equally many partitions for about the same time.
 fn stalled(outage: &[WriteStall], of: usize) -> Vec<Entry> {
-    let mut alike: BTreeMap<(usize, String), (Instant, Vec<ProcessId>, Span)> = BTreeMap::new();
+    let mut alike: ChunkedMap<(usize, String), (Instant, Vec<ProcessId>, Span)> = ChunkedMap::new();
     for (producer, Stalled { from, partitions, longest }) in by_producer(outage) {
         let (at, all, most) = alike.entry((partitions, about(longest))).or_insert((from, Vec::new(), longest));
         (*at, *most) = ((*at).min(from), (*most).max(longest));
@@ -69,12 +69,12 @@ pub(super) fn of_impact(impact: &Impact, deployment: &Deployment) -> Vec<(Cluste
     for skips in skips.chunk_by(is_same) {
         let first = skips[0];
         let records = skips.iter().map(|skip| skip.records).sum();
-        let partitions = skips.iter().map(|skip| skip.partition).collect::<BTreeSet<_>>().len();
+        let partitions = skips.iter().map(|skip| skip.partition).collect::<ChunkedSet<_>>().len();
         let event =
             Event::RecordsSkipped { reader: first.reader.name(deployment), records, partitions, cause: first.cause };
         events.push((first.cluster, first.at, event));
     }
-    let mut shown = BTreeSet::new();
+    let mut shown = ChunkedSet::new();
     // Duplicates are counted in the final logs, so their cause has no time to place it on the timeline.
     // Failed transactions have lines of their own.
     let has_moment =

@@ -1,8 +1,8 @@
 //! The path of one record through the cluster: sent, replicated, acknowledged, and then delivered, lost or skipped.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::deployment::Deployment;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
 use faultline_types::observation::{Observation, Observed, ReplicaRole, TruncateReason};
 use faultline_types::options::OptionValue;
@@ -138,7 +138,7 @@ impl<'a> Tracer<'a> {
                     | Observation::SendUnknown { value, .. } => Some(value),
                     _ => None,
                 });
-                let done: BTreeSet<ValueId> = done.collect();
+                let done: ChunkedSet<ValueId> = done.collect();
                 own().find_map(|seen| match seen.what {
                     Observation::Send { value, .. } if !done.contains(&value) => Some(value),
                     _ => None,
@@ -176,14 +176,14 @@ struct Path {
     is_skipped: bool,
     is_sent: bool,
     is_acknowledged: bool,
-    replicas: BTreeSet<ProcessId>,
-    received: BTreeSet<ProcessId>,
+    replicas: ChunkedSet<ProcessId>,
+    received: ChunkedSet<ProcessId>,
     /// Replicas that hold the record, with its offset.
-    holders: BTreeMap<ProcessId, u64>,
+    holders: ChunkedMap<ProcessId, u64>,
     offset: Option<u64>,
     leader: Option<ProcessId>,
     /// Consumers that have read the record or moved past it.
-    readers: BTreeSet<ProcessId>,
+    readers: ChunkedSet<ProcessId>,
 }
 
 impl Path {

@@ -1,10 +1,11 @@
 //! Tracks which process has each role.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::{HostSelector, ProcessSelector};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::guest::Report;
 use faultline_types::id::{BrokerId, HostId, ProcessId, TopicId, TopicPartition};
 use faultline_types::observation::{Observation, Observed, ZkRole};
@@ -14,11 +15,11 @@ use faultline_types::observation::{Observation, Observed, ZkRole};
 pub struct Roles {
     controller: Option<(i32, ProcessId)>,
     zookeeper_leader: Option<(u32, ProcessId)>,
-    leaders: BTreeMap<TopicPartition, (i32, ProcessId)>,
+    leaders: ChunkedMap<TopicPartition, (i32, ProcessId)>,
     /// The incarnations of partitions that were created again. Each starts its leader epochs anew.
-    recreated: BTreeSet<(TopicPartition, TopicId)>,
+    recreated: ChunkedSet<(TopicPartition, TopicId)>,
     /// The processes that have replaced brokers.
-    replacements: BTreeMap<BrokerId, ProcessId>,
+    replacements: ChunkedMap<BrokerId, ProcessId>,
     /// The guests' current claims to roles, as role, epoch and guest, the latest last.
     claims: Vec<(Arc<str>, u64, ProcessId)>,
 }

@@ -1,7 +1,6 @@
 //! Metrics of applications that write directly to ZooKeeper.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
@@ -12,7 +11,7 @@ use serde::Serialize;
 #[derive(Clone, Debug)]
 pub struct SessionFigures {
     start: Instant,
-    last_ok: BTreeMap<ProcessId, Instant>,
+    last_ok: ChunkedMap<ProcessId, Instant>,
     summary: SessionSummary,
 }
 
@@ -34,7 +33,7 @@ pub struct SessionSummary {
 impl SessionFigures {
     /// Creates a collector that counts from `start`.
     pub fn new(start: Instant) -> Self {
-        Self { start, last_ok: BTreeMap::new(), summary: SessionSummary::default() }
+        Self { start, last_ok: ChunkedMap::new(), summary: SessionSummary::default() }
     }
 
     /// Counts a completed write. If it succeeded, returns the time since the application's previous success.

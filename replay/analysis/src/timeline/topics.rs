@@ -4,12 +4,13 @@
 //! with [`TopicNames::topic`] or [`TopicNames::partition`]. Text that a model or an invariant has already formatted
 //! goes through [`TopicNames::translate`] exactly once. Text that a user wrote is never translated.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_invariants::{Invariant, InvariantReport, Outcome};
 use faultline_scenario::Scenario;
 use faultline_scenario::applications::topic_names;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, Topic, TopicPartition};
 use faultline_types::time::Instant;
 
@@ -23,7 +24,7 @@ pub struct TopicNames {
     table: Option<Arc<Table>>,
     cluster: ClusterId,
     /// Empty unless the results of several clusters were supplied.
-    sources: Arc<BTreeMap<Invariant, Sources>>,
+    sources: Arc<ChunkedMap<Invariant, Sources>>,
 }
 
 /// The clusters whose topics the texts of a combined report mean.
@@ -41,7 +42,7 @@ struct Table {
     /// The names of clusters and mirrors, which prefix their messages, each with the cluster whose topics they mean.
     origins: Vec<(String, ClusterId)>,
     /// The names of groups, sites, hosts and clusters. These may look like a model's name for a topic.
-    reserved: BTreeSet<String>,
+    reserved: ChunkedSet<String>,
 }
 
 impl TopicNames {
@@ -95,7 +96,7 @@ impl TopicNames {
     pub fn with_results(self, clusters: &[(String, CheckResults)], mirrors: &[MirrorVerdict]) -> Self {
         let of_clusters = clusters.iter().map(|(_, results)| &results.reports);
         let all = of_clusters.chain(mirrors.iter().map(|mirror| &mirror.reports));
-        let mut sources: BTreeMap<Invariant, Sources> = BTreeMap::new();
+        let mut sources: ChunkedMap<Invariant, Sources> = ChunkedMap::new();
         for (reports, (_, cluster)) in all.zip(self.table.iter().flat_map(|table| &table.origins)) {
             for report in reports {
                 let known = sources.entry(report.law).or_default();

@@ -1,7 +1,6 @@
 //! Timeline events of transactions. Only those that stall or fail get a line, and similar ones share it.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
@@ -45,7 +44,7 @@ pub(super) fn events(impact: &TransactionImpact) -> Vec<(ClusterId, Instant, Eve
         else {
             continue;
         };
-        let partitions = stalls.iter().map(|it| it.partition).collect::<BTreeSet<_>>().len();
+        let partitions = stalls.iter().map(|it| it.partition).collect::<ChunkedSet<_>>().len();
         let longest = stalls.iter().map(|it| it.duration()).max().unwrap_or_default();
         let change = TransactionChange::LsoStalled { first: example.partition, partitions, longest };
         add(example.cluster, stalls[0].from, example.producer, change);

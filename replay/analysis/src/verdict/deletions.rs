@@ -1,7 +1,7 @@
 //! Detects the deletion of topics in the committed metadata, and which brokers still hold their logs.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::znode;
@@ -14,9 +14,9 @@ pub(super) struct Deletions {
     /// The zxid or metadata offset of the last deletion. Every server reports each one.
     last: u64,
     /// The deleted ids of each topic.
-    deleted: BTreeMap<Topic, BTreeSet<TopicId>>,
+    deleted: ChunkedMap<Topic, ChunkedSet<TopicId>>,
     /// The topic id of each log that is not from the topic's first incarnation.
-    logs: BTreeMap<(TopicPartition, ProcessId), TopicId>,
+    logs: ChunkedMap<(TopicPartition, ProcessId), TopicId>,
 }
 
 impl Deletions {

@@ -1,11 +1,11 @@
 //! Evaluates a scenario's expectations: gauges at every instant, and totals over the run.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_invariants::{ServiceLevels, StoreSummary};
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::{Bound, Expect, Gauge, Measure, Severity, Total, Unit};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::metrics::{Aggregation, Metric};
 use faultline_types::observation::{Observation, Observed, RemovalReason, StepOutcome, ZkRole};
@@ -52,9 +52,9 @@ pub struct Meter {
     /// Names of sites, by id.
     sites: Vec<Arc<str>>,
     /// The sum of ActiveControllerCount that each site's metrics scraper shows.
-    seen: BTreeMap<Arc<str>, u64>,
+    seen: ChunkedMap<Arc<str>, u64>,
     /// Latest value of each broker metric. Present only if an expectation refers to a metric.
-    metrics: Option<BTreeMap<(Metric, ProcessId), u64>>,
+    metrics: Option<ChunkedMap<(Metric, ProcessId), u64>>,
     /// For each `throughout` gauge, its smallest and largest value and when each was first seen.
     extremes: Vec<[(u64, Instant); 2]>,
     steady: Vec<u64>,
@@ -108,8 +108,8 @@ impl Meter {
             start,
             serving: Vec::new(),
             sites: scenario.topology.sites.iter().map(|site| site.as_str().into()).collect(),
-            seen: BTreeMap::new(),
-            metrics: metrics.then(BTreeMap::new),
+            seen: ChunkedMap::new(),
+            metrics: metrics.then(ChunkedMap::new),
             extremes,
             steady: Vec::new(),
             started: false,

@@ -1,8 +1,8 @@
 //! Finds the records that transactions have lost although the final logs hold them: those of a committed transaction
 //! that a marker aborts, and the inputs of a transform that have no output.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, ProducerId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::RecordBatch;
@@ -49,8 +49,8 @@ struct Transform {
 /// The transactional batches that leaders have appended, and the work of transforms.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fates {
-    batches: BTreeMap<TopicPartition, Vec<Batch>>,
-    transforms: BTreeMap<Source, Transform>,
+    batches: ChunkedMap<TopicPartition, Vec<Batch>>,
+    transforms: ChunkedMap<Source, Transform>,
 }
 
 impl Fates {
@@ -82,11 +82,12 @@ impl Fates {
     }
 
     /// Returns the lost records by partition and value.
-    pub(super) fn dropped(&self, logs: &Losses) -> BTreeMap<(TopicPartition, ValueId), Dropped> {
+    pub(super) fn dropped(&self, logs: &Losses) -> ChunkedMap<(TopicPartition, ValueId), Dropped> {
         let ledger = logs.ledger();
         let mut aborted = Vec::new();
-        let mut visible = BTreeSet::new();
-        let mut committed: BTreeMap<_, _> = self.transforms.iter().map(|(source, it)| (source, it.committed)).collect();
+        let mut visible = ChunkedSet::new();
+        let mut committed: ChunkedMap<_, _> =
+            self.transforms.iter().map(|(source, it)| (source, it.committed)).collect();
         for (&partition, batches) in &self.batches {
             for (batch, fate) in resolve(partition, batches, logs) {
                 let offsets =
@@ -103,21 +104,21 @@ impl Fates {
             }
         }
         // Without a result at the application, a transaction counts as committed if a part of it is.
-        let shown: BTreeSet<usize> = visible.iter().filter_map(|value| ledger.index_of(*value)).collect();
+        let shown: ChunkedSet<usize> = visible.iter().filter_map(|value| ledger.index_of(*value)).collect();
         let outcome = |value: ValueId| {
             let index = ledger.index_of(value)?;
             ledger.all()[index].end.and_then(|end| end.outcome).or(shown.contains(&index).then_some(Outcome::Commit))
         };
-        let hidden: BTreeSet<ValueId> = aborted.iter().map(|(_, value)| *value).collect();
+        let hidden: ChunkedSet<ValueId> = aborted.iter().map(|(_, value)| *value).collect();
         aborted.retain(|(_, value)| outcome(*value) == Some(Outcome::Commit) && !visible.contains(value));
-        let mut dropped: BTreeMap<_, _> = aborted.into_iter().map(|record| (record, Dropped::Aborted)).collect();
+        let mut dropped: ChunkedMap<_, _> = aborted.into_iter().map(|record| (record, Dropped::Aborted)).collect();
         // The output of a committed transaction is counted itself if it is lost, and an open one may still commit.
         let is_void = |output: ValueId| match outcome(output) {
             Some(outcome) => outcome == Outcome::Abort && !visible.contains(&output),
             None => hidden.contains(&output) || ledger.is_aborted(output),
         };
         for (source @ (group, partition), Transform { outputs, .. }) in &self.transforms {
-            let done: BTreeSet<u64> =
+            let done: ChunkedSet<u64> =
                 outputs.iter().filter(|(_, output)| !is_void(*output)).map(|(at, _)| *at).collect();
             let lost = outputs.iter().filter(|(offset, _)| *offset < committed[source].1 && !done.contains(offset));
             let inputs =
@@ -135,7 +136,7 @@ fn resolve<'a>(partition: TopicPartition, batches: &'a [Batch], logs: &Losses) -
     kept.sort_by_key(|batch| (batch.base_offset, batch.leader_epoch));
     kept.reverse();
     kept.dedup_by_key(|batch| batch.base_offset);
-    let mut next_marker = BTreeMap::new();
+    let mut next_marker = ChunkedMap::new();
     let mut resolved = Vec::new();
     for batch in kept {
         match batch.marker {

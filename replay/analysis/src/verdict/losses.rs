@@ -9,8 +9,9 @@
 //! count, nor do those of a transaction that was not committed.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::cleanup::events::CleanupEvent;
@@ -37,10 +38,10 @@ pub struct Losses {
     /// Start of each active fault.
     faults: ActiveFaults<Instant>,
     /// The processes that are down, each with the time at which it went down.
-    down: BTreeMap<ProcessId, Instant>,
+    down: ChunkedMap<ProcessId, Instant>,
     /// Processes that were still down because of a fault at the final read, or that an operator removed.
-    gone: BTreeSet<ProcessId>,
-    removed: BTreeSet<ProcessId>,
+    gone: ChunkedSet<ProcessId>,
+    removed: ChunkedSet<ProcessId>,
     deletions: Deletions,
     ledger: Ledger,
     fates: Fates,
@@ -97,7 +98,7 @@ struct Partition {
     acting: Vec<ProcessId>,
     acknowledged: PackedLog<Acknowledged>,
     /// The record that consumers last read at each offset. Tracked only if replica logs are not observed.
-    read: BTreeMap<u64, ValueId>,
+    read: ChunkedMap<u64, ValueId>,
     /// Number of acknowledged records already reported as missing.
     reported: u64,
     /// The highest high watermark, and whether a later leader began below it.
@@ -256,7 +257,7 @@ impl Losses {
 
     /// Returns the totals of lost records and affected partitions.
     pub fn total(&self) -> Lost {
-        let mut lost: BTreeMap<TopicPartition, u64> = BTreeMap::new();
+        let mut lost: ChunkedMap<TopicPartition, u64> = ChunkedMap::new();
         self.missing().for_each(|(partition, _)| *lost.entry(partition).or_default() += 1);
         for (partition, ..) in self.dropped() {
             *lost.entry(partition).or_default() += 1;
@@ -354,7 +355,7 @@ impl Losses {
     /// Returns the acknowledged records that are in the final logs, and that transactions have lost nonetheless.
     pub(crate) fn dropped(&self) -> Vec<(TopicPartition, Acknowledged, Dropped)> {
         let mut dropped = self.fates.dropped(self);
-        let partitions: BTreeSet<_> = dropped.keys().map(|(partition, _)| *partition).collect();
+        let partitions: ChunkedSet<_> = dropped.keys().map(|(partition, _)| *partition).collect();
         let records = partitions.into_iter().flat_map(|id| self.acknowledged_in(id).map(move |record| (id, record)));
         records.filter_map(|(id, record)| Some((id, record, dropped.remove(&(id, record.value))?))).collect()
     }
@@ -366,9 +367,9 @@ impl Losses {
         if known.has_log() {
             return (0..).zip(self.surviving_log(known).into_iter().flat_map(PackedLog::iter)).collect();
         }
-        let mut by_offset: BTreeMap<_, _> =
+        let mut by_offset: ChunkedMap<_, _> =
             known.acknowledged.iter().filter_map(|it| Some((it.offset?, it.value))).collect();
-        by_offset.extend(&known.read);
+        by_offset.extend(known.read.iter().map(|(offset, value)| (*offset, *value)));
         by_offset.into_iter().collect()
     }
 

@@ -3,13 +3,14 @@
 //! A partition needs one surviving worker, both quorums, its replicas at the source, and the topics that the workers
 //! write to. A cluster's own checker does not follow those topics, so their replicas are tracked here.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_invariants::{Assessment, CheckerConfig, Permit, ProcessKind as Kind, Survivors};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::mirror::Mirror;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
@@ -31,7 +32,7 @@ pub(super) struct MirrorDamage {
 struct Side {
     /// Its description, with the workers as clients.
     config: Arc<CheckerConfig>,
-    partitions: BTreeMap<TopicPartition, Replicas>,
+    partitions: ChunkedMap<TopicPartition, Replicas>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -40,7 +41,7 @@ struct Replicas {
     leader: (i32, ProcessId),
     isr: Arc<[BrokerId]>,
     /// The brokers that have ever been in the ISR.
-    all: BTreeSet<BrokerId>,
+    all: ChunkedSet<BrokerId>,
 }
 
 impl MirrorDamage {
@@ -50,7 +51,7 @@ impl MirrorDamage {
             for worker in &workers {
                 config.processes[usize::from(worker.0)].kind = Kind::Admin;
             }
-            Side { config: Arc::new(config), partitions: BTreeMap::new() }
+            Side { config: Arc::new(config), partitions: ChunkedMap::new() }
         });
         Self { survivors: Survivors::default(), workers, source, target }
     }

@@ -1,11 +1,10 @@
 //! Translates permanent faults into their effect on a cluster.
 
-use std::collections::BTreeMap;
-
 use faultline_invariants::{Damage, Impairment};
 use faultline_scenario::deployment::{Deployment, Process};
 use faultline_scenario::fault::{Fault, Ports};
 use faultline_scenario::schedule::Schedule;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::observation::{FaultScope, Observation};
 
@@ -21,7 +20,7 @@ pub(super) enum Effect {
 /// The permanent faults of a schedule, and the processes to consider when assessing their effect.
 #[derive(Clone, Debug)]
 pub(super) struct PermanentFaults {
-    faults: BTreeMap<FaultId, Fault>,
+    faults: ChunkedMap<FaultId, Fault>,
     processes: Vec<(ProcessId, HostId)>,
     load: Load,
 }
@@ -30,7 +29,11 @@ impl PermanentFaults {
     /// Creates an empty set. Only processes that the predicate `concerns` accepts are considered.
     pub(super) fn new(deployment: &Deployment, load: Load, concerns: impl Fn(&Process) -> bool) -> Self {
         let processes = deployment.processes.iter().filter(|process| concerns(process));
-        Self { load, faults: BTreeMap::new(), processes: processes.map(|process| (process.id, process.host)).collect() }
+        Self {
+            load,
+            faults: ChunkedMap::new(),
+            processes: processes.map(|process| (process.id, process.host)).collect(),
+        }
     }
 
     pub(super) fn set_schedule(&mut self, schedule: &Schedule) {

@@ -2,9 +2,8 @@
 //!
 //! A fault often ends long before the recovery phase starts, so the invariants are checked whenever no fault is active.
 
-use std::collections::BTreeMap;
-
 use faultline_invariants::{Invariant, Unmet};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -28,7 +27,7 @@ pub struct Watch {
     /// Time until which a permanent fault may still be undetected. Recovery is not final before then.
     not_before: Instant,
     /// Liveness invariants that were unmet after the last fault, with the time at which each recovered.
-    back: BTreeMap<Invariant, Option<Instant>>,
+    back: ChunkedMap<Invariant, Option<Instant>>,
 }
 
 /// The measured recovery.
@@ -57,7 +56,7 @@ impl Watch {
             relapsed: None,
             is_over: false,
             not_before: Instant::ZERO,
-            back: BTreeMap::new(),
+            back: ChunkedMap::new(),
         }
     }
 

@@ -1,14 +1,13 @@
 //! Helpers for counting sends and measuring how long producers wait.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ValueId;
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
 /// Records sent during the warm-up and still pending at its end. They are excluded from the run's metrics.
 #[derive(Clone, Debug, Default)]
-pub struct Early(BTreeSet<ValueId>);
+pub struct Early(ChunkedSet<ValueId>);
 
 impl Early {
     /// Handles an observation; `started` is true after the warm-up. Returns whether the observation is the outcome of a

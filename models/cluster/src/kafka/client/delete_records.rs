@@ -1,8 +1,8 @@
 //! The progress of an admin client's DeleteRecords call (`DeleteRecordsHandler`). Each leader gets its own request, and
 //! a partition is retried until it has a final result.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::cleanup::messages::DeleteRecords;
@@ -17,7 +17,7 @@ use crate::messages::Ctx;
 pub(super) struct Deletion {
     /// The new log start offset; `None` means the high watermark.
     offset: Option<u64>,
-    partitions: BTreeMap<TopicPartition, Stage>,
+    partitions: ChunkedMap<TopicPartition, Stage>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -69,7 +69,7 @@ impl Deletion {
     /// Sends the partitions whose leader is connected, and looks up the leaders that are unknown.
     pub(super) fn send(&mut self, ctx: &mut Ctx<'_>, network: &mut Network) {
         let unsent = |stage: &Stage| if let Stage::Unsent(leader) = stage { Some(*leader) } else { None };
-        for leader in self.partitions.values().filter_map(unsent).collect::<BTreeSet<_>>() {
+        for leader in self.partitions.values().filter_map(unsent).collect::<ChunkedSet<_>>() {
             match leader {
                 None => network.request_update(),
                 Some(broker) if network.ready_for_admin(ctx, broker) => {

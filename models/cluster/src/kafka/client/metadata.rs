@@ -3,9 +3,9 @@
 //! A client starts with the partitions that the workload's topics are created with. Each response replaces that list,
 //! as in Kafka.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::profile::ClientProfile;
@@ -84,7 +84,7 @@ impl Entry {
 pub(in crate::kafka) struct Metadata {
     initial: Arc<[TopicPartition]>,
     /// Indexes of the partitions that were discovered later.
-    discovered: BTreeMap<TopicPartition, u32>,
+    discovered: ChunkedMap<TopicPartition, u32>,
     entries: Vec<Entry>,
     topics: Option<Arc<[Topic]>>,
     /// The known bugs of the Java client; empty for other libraries.
@@ -121,7 +121,7 @@ impl Metadata {
         topics.dedup();
         Self {
             entries: partitions.iter().copied().map(Entry::new).collect(),
-            discovered: BTreeMap::new(),
+            discovered: ChunkedMap::new(),
             defects: Defects::NONE,
             follows_hints: true,
             topics: (!all_topics).then(|| topics.into()),

@@ -3,9 +3,9 @@
 //! Brokers return markers and aborted records like any others, and the client drops them. The ids of records that
 //! compaction has removed are passed in the same way.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProducerId, ValueId};
 use faultline_types::kafka::cleanup::messages::FetchDetail;
 use faultline_types::kafka::transaction::{Outcome, TxnPart};
@@ -26,13 +26,13 @@ pub(super) struct Filter {
     /// The aborted transactions that have not begun yet, as producer and first offset.
     upcoming: Vec<(ProducerId, u64)>,
     /// The producers whose records are being dropped, until their next abort marker.
-    aborted: BTreeSet<ProducerId>,
+    aborted: ChunkedSet<ProducerId>,
 }
 
 impl Filter {
     pub(super) fn new(fetched: &FetchedPartition) -> Self {
         let upcoming = fetched.stable.0.as_ref().map(|stable| stable.aborted.clone()).unwrap_or_default();
-        Self { upcoming, aborted: BTreeSet::new() }
+        Self { upcoming, aborted: ChunkedSet::new() }
     }
 
     /// Splits the records of a batch from `position` on into runs that the application sees and runs that it does not.

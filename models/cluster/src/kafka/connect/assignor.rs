@@ -7,23 +7,23 @@
 //!
 //! Connectors are not modelled, only their tasks.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::MemberId;
 use faultline_types::time::{Instant, Span};
 
 /// The tasks of each member.
-pub(super) type TaskAssignments = BTreeMap<MemberId, BTreeSet<u16>>;
+pub(super) type TaskAssignments = ChunkedMap<MemberId, ChunkedSet<u16>>;
 
 /// The state that the leader of a worker group keeps from its previous assignments.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Assignor {
-    previous: BTreeSet<u16>,
-    revoked: BTreeSet<u16>,
-    members: BTreeSet<MemberId>,
+    previous: ChunkedSet<u16>,
+    revoked: ChunkedSet<u16>,
+    members: ChunkedSet<MemberId>,
     generation: Option<i32>,
     /// Members that were idle while lost tasks were withheld.
-    candidates: BTreeSet<MemberId>,
+    candidates: ChunkedSet<MemberId>,
     /// Time at which the withheld tasks are reassigned.
     due: Option<Instant>,
 }
@@ -55,15 +55,15 @@ impl Assignor {
         if self.generation != assignment_input.completed {
             self.previous.clear();
         }
-        let active: BTreeSet<u16> = reported.values().flatten().copied().collect();
+        let active: ChunkedSet<u16> = reported.values().flatten().copied().collect();
         // A member still runs a task that was revoked, so start again from the tasks that are actually running.
         if !std::mem::take(&mut self.revoked).is_disjoint(&active) {
             self.previous.clone_from(&active);
         }
-        let mut new: BTreeSet<u16> = (0..assignment_input.tasks)
+        let mut new: ChunkedSet<u16> = (0..assignment_input.tasks)
             .filter(|task| !self.previous.contains(task) && !active.contains(task))
             .collect();
-        let lost: BTreeSet<u16> = self.previous.difference(&active).copied().collect();
+        let lost: ChunkedSet<u16> = self.previous.difference(&active).copied().collect();
         let mut shares = reported.clone();
         let delay = self.handle_lost(assignment_input, &lost, &mut new, &mut shares);
 
@@ -88,8 +88,8 @@ impl Assignor {
     fn handle_lost(
         &mut self,
         assignment_input: AssignmentInput<'_>,
-        lost: &BTreeSet<u16>,
-        new: &mut BTreeSet<u16>,
+        lost: &ChunkedSet<u16>,
+        new: &mut ChunkedSet<u16>,
         shares: &mut TaskAssignments,
     ) -> Option<Span> {
         let AssignmentInput { now, reported, max_delay, forgets, .. } = assignment_input;
@@ -136,15 +136,15 @@ impl Assignor {
 }
 
 /// Returns the tasks that several members run; they are revoked from all of them.
-fn duplicated_tasks(reported: &TaskAssignments) -> BTreeSet<u16> {
-    let mut seen = BTreeSet::new();
+fn duplicated_tasks(reported: &TaskAssignments) -> ChunkedSet<u16> {
+    let mut seen = ChunkedSet::new();
     reported.values().flatten().filter(|task| !seen.insert(**task)).copied().collect()
 }
 
 /// `performTaskRevocation`: if some members are idle, returns the tasks to revoke from members with more than the
 /// average.
-fn surplus(tasks: u16, reported: &TaskAssignments, revoked: &BTreeSet<u16>) -> Vec<u16> {
-    let own = |share: &BTreeSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
+fn surplus(tasks: u16, reported: &TaskAssignments, revoked: &ChunkedSet<u16>) -> Vec<u16> {
+    let own = |share: &ChunkedSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
     let shares: Vec<Vec<u16>> = reported.values().map(own).collect();
     if shares.iter().all(Vec::is_empty) || !shares.iter().any(Vec::is_empty) {
         return Vec::new();

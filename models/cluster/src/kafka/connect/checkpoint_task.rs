@@ -7,10 +7,11 @@
 //! Only groups with committed offsets are translated. The connector looks for them at startup and then every
 //! `refresh.groups.interval.seconds` (`MirrorCheckpointConnector.findConsumerGroups`).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{Group, TopicPartition, ValueId};
 use faultline_types::kafka::connect::{SHIFT_BITS, UPSTREAM_BITS};
@@ -57,13 +58,13 @@ pub(super) struct CheckpointTask {
     groups: Arc<[Group]>,
     /// Groups that the connector has not found yet. It looks for their committed offsets on the partitions in
     /// `revealing`.
-    unknown: BTreeSet<Group>,
+    unknown: ChunkedSet<Group>,
     revealing: Arc<[TopicPartition]>,
     /// Time of the next group refresh; `refresh_every` is its interval.
     refresh_due: Option<Instant>,
     refresh_every: Option<Span>,
     /// Offset sync stores, keyed by index in the partition list.
-    stores: BTreeMap<u32, SyncStore>,
+    stores: ChunkedMap<u32, SyncStore>,
     syncs: LogReader,
     log: BackingLog,
     /// Two flags. The first is set once the offset syncs that existed at startup are loaded; before that, translation
@@ -73,7 +74,7 @@ pub(super) struct CheckpointTask {
     source: GroupOffsets,
     target: GroupOffsets,
     /// The last checkpoint of each group and partition: the source offset and its translation.
-    last: BTreeMap<(Group, TopicPartition), OffsetSync>,
+    last: ChunkedMap<(Group, TopicPartition), OffsetSync>,
     /// Time of the next translation round; `None` while one is running.
     emit_due: Option<Instant>,
     emit_every: Span,
@@ -117,13 +118,13 @@ impl CheckpointTask {
             partitions: partitions.into(),
             copies: copies.into(),
             groups: spec.groups,
-            stores: BTreeMap::new(),
+            stores: ChunkedMap::new(),
             syncs: LogReader::new(spec.syncs),
             log: spec.log,
             loaded: (skips_loading, skips_loading),
             source: spec.source,
             target: spec.target,
-            last: BTreeMap::new(),
+            last: ChunkedMap::new(),
             emit_due: Some(ctx.now + emit_every),
             emit_every,
             sync: config.sync_group_offsets_enabled.then(|| (ctx.now + sync_every, sync_every)),

@@ -1,10 +1,11 @@
 //! An admin client that reads and writes committed group offsets without joining the group (`listConsumerGroupOffsets`,
 //! `alterConsumerGroupOffsets`). It makes one call at a time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, Group, MemberId, TopicPartition};
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
@@ -73,7 +74,7 @@ struct PendingCall {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct GroupOffsets {
     network: Network,
-    coordinators: BTreeMap<Group, BrokerId>,
+    coordinators: ChunkedMap<Group, BrokerId>,
     waiting: VecDeque<(Group, AdminCall)>,
     asked: Option<PendingCall>,
     not_before: Instant,
@@ -89,7 +90,7 @@ impl GroupOffsets {
         let metadata = Metadata::new(Arc::from([]), false, Backoff::constant(RETRY_BACKOFF), METADATA_MAX_AGE);
         Self {
             network: Network::new(number, bootstrap, LIMITS, REQUEST_TIMEOUT, metadata).recovering(recovery),
-            coordinators: BTreeMap::new(),
+            coordinators: ChunkedMap::new(),
             waiting: VecDeque::new(),
             asked: None,
             not_before: Instant::ZERO,

@@ -1,9 +1,9 @@
 //! A `connect-mirror-maker` process: one worker of a flow, and its tasks.
 
-use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{ClusterId, Group, MirrorTopic, Topic, TopicPartition};
@@ -215,7 +215,7 @@ pub struct MirrorMaker {
     phase: Phase,
     store: OffsetStore,
     group: WorkerGroup,
-    tasks: BTreeMap<u16, SourceTask>,
+    tasks: ChunkedMap<u16, SourceTask>,
     /// Runs alongside the first task. In Kafka it belongs to a separate connector and may run on any worker.
     checkpoints: Option<Box<CheckpointTask>>,
     heartbeats: Option<Box<Heartbeats>>,
@@ -239,7 +239,7 @@ impl MirrorMaker {
             phase: Phase::Idle,
             store: OffsetStore::new(spec.log(MirrorTopic::Offsets, 1, [OFFSETS_READER, OFFSETS_WRITER])),
             group: WorkerGroup::new(client, spec.group.clone(), connect, spec.tasks()),
-            tasks: BTreeMap::new(),
+            tasks: ChunkedMap::new(),
             checkpoints: None,
             heartbeats: spec.config.connect.emit_heartbeats_enabled.then(|| Box::new(spec.heartbeats())),
             reported: (0, None),

@@ -1,9 +1,9 @@
 //! The source offsets that tasks have reached, stored in a topic on the target (`KafkaOffsetBackingStore`). In the
 //! model the topic has one partition and is not compacted.
 
-use std::collections::BTreeMap;
 use std::hash::Hash;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ValueId;
 
 use super::backing_log::BackingLog;
@@ -19,12 +19,12 @@ const OFFSET_BITS: u32 = 40;
 pub(super) struct OffsetStore {
     log: BackingLog,
     /// Source offset of the last record acknowledged by the target, keyed by the partition's index in the flow's list.
-    stored: BTreeMap<u32, u64>,
+    stored: ChunkedMap<u32, u64>,
 }
 
 impl OffsetStore {
     pub(super) fn new(log: BackingLog) -> Self {
-        Self { log, stored: BTreeMap::new() }
+        Self { log, stored: ChunkedMap::new() }
     }
 
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {

@@ -3,10 +3,10 @@
 //! Tasks keep running during a rebalance. A worker that loses its coordinator and finds none within a heartbeat
 //! interval revokes its own tasks. One that finds a coordinator in time resumes its heartbeats without a rebalance.
 
-use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, Group, MemberId, Topic, TopicPartition};
 use faultline_types::time::{Instant, Span};
@@ -79,7 +79,7 @@ pub(super) struct WorkerGroup {
     /// The last generation whose assignment was received.
     completed: Option<i32>,
     /// The tasks assigned to this worker.
-    assigned_tasks: BTreeSet<u16>,
+    assigned_tasks: ChunkedSet<u16>,
     heartbeat: Option<u32>,
     heartbeat_due: Instant,
     /// The session counts as lost if no heartbeat succeeds by this time.
@@ -121,7 +121,7 @@ impl WorkerGroup {
             member: None,
             generation: None,
             completed: None,
-            assigned_tasks: BTreeSet::new(),
+            assigned_tasks: ChunkedSet::new(),
             heartbeat: None,
             heartbeat_due: Instant::ZERO,
             session_until: Instant::ZERO,
@@ -140,7 +140,7 @@ impl WorkerGroup {
     }
 
     /// Returns the tasks that the worker should be running.
-    pub(super) fn assigned_tasks(&self) -> &BTreeSet<u16> {
+    pub(super) fn assigned_tasks(&self) -> &ChunkedSet<u16> {
         &self.assigned_tasks
     }
 
@@ -466,10 +466,10 @@ impl WorkerGroup {
     }
 }
 
-fn to_partitions(tasks: &BTreeSet<u16>) -> Arc<[TopicPartition]> {
+fn to_partitions(tasks: &ChunkedSet<u16>) -> Arc<[TopicPartition]> {
     tasks.iter().map(|task| TopicPartition { topic: TASKS, partition: *task }).collect()
 }
 
-fn to_tasks(partitions: &[TopicPartition]) -> BTreeSet<u16> {
+fn to_tasks(partitions: &[TopicPartition]) -> ChunkedSet<u16> {
     partitions.iter().map(|partition| partition.partition).collect()
 }

@@ -1,7 +1,6 @@
 //! `processAlterPartition` (KIP-497): the controller validates a leader's ISR change against its cache and writes it.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
 
@@ -18,7 +17,7 @@ use crate::zk::protocol::{OpResult, ZkError};
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Alteration {
     origin: Origin,
-    answers: BTreeMap<TopicPartition, Result<LeaderAndIsr, ErrorCode>>,
+    answers: ChunkedMap<TopicPartition, Result<LeaderAndIsr, ErrorCode>>,
     writes: Vec<(TopicPartition, LeaderAndIsr)>,
     /// Partitions whose state is reread from ZooKeeper after the writes.
     written: Vec<TopicPartition>,
@@ -42,7 +41,7 @@ impl KafkaController {
         }
         let mut alteration = Alteration {
             origin,
-            answers: BTreeMap::new(),
+            answers: ChunkedMap::new(),
             writes: Vec::new(),
             written: Vec::new(),
             conflicted: Vec::new(),

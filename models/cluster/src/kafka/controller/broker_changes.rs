@@ -1,7 +1,7 @@
 //! `processBrokerChange` and `processTopicChange`: handling of broker start-ups, broker failures and new topics.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 
@@ -53,7 +53,7 @@ impl KafkaController {
         ids: &[BrokerId],
         results: &Results,
     ) -> Result<(), Failure> {
-        let mut registered = BTreeMap::new();
+        let mut registered = ChunkedMap::new();
         for (id, result) in ids.iter().zip(results) {
             match result {
                 Ok(OpResult::Data { stat, .. }) => {
@@ -74,16 +74,16 @@ impl KafkaController {
         Ok(())
     }
 
-    fn brokers_changed(&mut self, io: &mut Io<'_, '_>, registered: &BTreeMap<BrokerId, i64>) {
+    fn brokers_changed(&mut self, io: &mut Io<'_, '_>, registered: &ChunkedMap<BrokerId, i64>) {
         let known = &self.context.live_brokers;
-        let select = |wanted: &dyn Fn(&BrokerId, i64) -> bool| -> BTreeMap<BrokerId, i64> {
+        let select = |wanted: &dyn Fn(&BrokerId, i64) -> bool| -> ChunkedMap<BrokerId, i64> {
             registered.iter().filter(|(id, epoch)| wanted(id, **epoch)).map(|(id, epoch)| (*id, *epoch)).collect()
         };
         let new = select(&|id, _| !known.contains_key(id));
         // KIP-380: a higher czxid reveals a broker that restarted between two reads.
         let compared = !self.defects.has(Defect::NoBrokerGeneration);
         let bounced = select(&|id, epoch| compared && known.get(id).is_some_and(|before| epoch > *before));
-        let dead: BTreeSet<BrokerId> = known.keys().copied().filter(|id| !registered.contains_key(id)).collect();
+        let dead: ChunkedSet<BrokerId> = known.keys().copied().filter(|id| !registered.contains_key(id)).collect();
 
         for broker in new.keys() {
             self.channels.add_broker(*broker);
@@ -112,8 +112,8 @@ impl KafkaController {
     }
 
     /// `addLiveBrokers`, `onBrokerStartup`.
-    pub(super) fn broker_startup(&mut self, io: &mut Io<'_, '_>, brokers: BTreeMap<BrokerId, i64>) {
-        let started: BTreeSet<BrokerId> = brokers.keys().copied().collect();
+    pub(super) fn broker_startup(&mut self, io: &mut Io<'_, '_>, brokers: ChunkedMap<BrokerId, i64>) {
+        let started: ChunkedSet<BrokerId> = brokers.keys().copied().collect();
         self.context.live_brokers.extend(brokers);
         for broker in &started {
             self.context.offline_dirs.remove(broker);
@@ -134,7 +134,7 @@ impl KafkaController {
     }
 
     /// `removeLiveBrokers`, `onBrokerFailure`.
-    pub(super) fn broker_failure(&mut self, brokers: &BTreeSet<BrokerId>) {
+    pub(super) fn broker_failure(&mut self, brokers: &ChunkedSet<BrokerId>) {
         for broker in brokers {
             self.context.live_brokers.remove(broker);
             self.context.shutting_down.remove(broker);
@@ -211,7 +211,7 @@ impl KafkaController {
     /// `processTopicChange`.
     pub(super) fn on_topics(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
         let topics = topics_of(&child_names(results)?);
-        let now: BTreeSet<Topic> = topics.iter().copied().collect();
+        let now: ChunkedSet<Topic> = topics.iter().copied().collect();
         for gone in self.context.topics.difference(&now).copied().collect::<Vec<_>>() {
             self.context.remove_topic(gone);
         }
@@ -230,7 +230,7 @@ impl KafkaController {
 
     /// `onNewPartitionCreation`.
     pub(super) fn start_partitions(&mut self, partitions: Vec<TopicPartition>) {
-        let added: BTreeSet<TopicPartition> = partitions.iter().copied().collect();
+        let added: ChunkedSet<TopicPartition> = partitions.iter().copied().collect();
         let groups = self.context.group_replicas(|_, partition| added.contains(&partition));
         self.thread.push([
             Frame::Call(Call::Replicas { groups: groups.clone(), target: ReplicaState::New }),

@@ -1,8 +1,9 @@
 //! `ControllerChannelManager`: a first-in-first-out queue, a connection and a send thread for each live broker.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, ConnId};
 use faultline_types::time::Span;
 
@@ -17,7 +18,7 @@ use crate::messages::Ctx;
 pub(super) struct ControllerChannelManager {
     config: Arc<BrokerConfig>,
     addresses: Addresses,
-    threads: BTreeMap<BrokerId, RequestSendThread>,
+    threads: ChunkedMap<BrokerId, RequestSendThread>,
 }
 
 /// `RequestSendThread`: retries the head of its queue until it is answered. An unreachable broker blocks only its own
@@ -36,7 +37,7 @@ const PAUSE: Span = Span::from_ms(100);
 
 impl ControllerChannelManager {
     pub(super) fn new(config: Arc<BrokerConfig>, addresses: Addresses) -> Self {
-        Self { config, addresses, threads: BTreeMap::new() }
+        Self { config, addresses, threads: ChunkedMap::new() }
     }
 
     /// Starts a send thread, unless there is one.

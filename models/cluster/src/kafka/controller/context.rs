@@ -1,8 +1,9 @@
 //! `ControllerContext`: the active controller's view of the cluster. It is discarded on resignation.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::assignment::Assignment;
 
@@ -63,36 +64,36 @@ pub(super) struct ControllerContext {
     /// Version of `/controller_epoch` after this controller's election, which fences its writes.
     pub(super) epoch_zk_version: i32,
     /// Registered brokers with their epochs, as last read.
-    pub(super) live_brokers: BTreeMap<BrokerId, i64>,
+    pub(super) live_brokers: ChunkedMap<BrokerId, i64>,
     /// Live brokers that have requested a controlled shutdown.
-    pub(super) shutting_down: BTreeSet<BrokerId>,
+    pub(super) shutting_down: ChunkedSet<BrokerId>,
     /// Brokers that restarted before this controller was elected, with their epochs. They are treated as dead until the
     /// state machines have started, so this is empty except during a failover. See
     /// [`faultline_types::defect::Defect::UnnoticedRestart`].
-    pub(super) unnoticed_restarts: BTreeMap<BrokerId, i64>,
+    pub(super) unnoticed_restarts: ChunkedMap<BrokerId, i64>,
     /// Topics as last read.
-    pub(super) topics: BTreeSet<Topic>,
+    pub(super) topics: ChunkedSet<Topic>,
     /// Whether partitions or topics have changed since the controller's metrics last counted them.
     pub(super) changed: bool,
     /// All partitions. Copy-on-write, so that a snapshot of the simulation does not copy an unchanged map.
-    partitions: Arc<BTreeMap<TopicPartition, PartitionInfo>>,
+    partitions: Arc<ChunkedMap<TopicPartition, PartitionInfo>>,
     /// Replicas whose brokers answered KAFKA_STORAGE_ERROR.
-    pub(super) offline_dirs: BTreeMap<BrokerId, BTreeSet<TopicPartition>>,
+    pub(super) offline_dirs: ChunkedMap<BrokerId, ChunkedSet<TopicPartition>>,
     /// Assignments of the partitions that are being reassigned.
-    pub(super) reassignments: BTreeMap<TopicPartition, Assignment>,
+    pub(super) reassignments: ChunkedMap<TopicPartition, Assignment>,
     /// Ids other than [`TopicId::FIRST`].
-    pub(super) topic_ids: BTreeMap<Topic, TopicId>,
+    pub(super) topic_ids: ChunkedMap<Topic, TopicId>,
     /// Topics whose znodes have no id.
-    pub(super) without_id: BTreeSet<Topic>,
+    pub(super) without_id: ChunkedSet<Topic>,
     /// Topics that are marked for deletion.
-    pub(super) deletions: BTreeMap<Topic, Deletion>,
+    pub(super) deletions: ChunkedMap<Topic, Deletion>,
     /// The topics whose deletion this controller has started. Every UpdateMetadata request lists them.
-    pub(super) deleted: BTreeMap<Topic, TopicId>,
+    pub(super) deleted: ChunkedMap<Topic, TopicId>,
 }
 
 impl ControllerContext {
     /// Returns all partitions, in order.
-    pub(super) fn partitions(&self) -> &BTreeMap<TopicPartition, PartitionInfo> {
+    pub(super) fn partitions(&self) -> &ChunkedMap<TopicPartition, PartitionInfo> {
         &self.partitions
     }
 
@@ -195,7 +196,7 @@ impl ControllerContext {
     }
 
     /// `replicasOnBrokers`, grouped by broker as the replica state machine takes them.
-    pub(super) fn replicas_on(&self, brokers: &BTreeSet<BrokerId>) -> ReplicaGroups {
+    pub(super) fn replicas_on(&self, brokers: &ChunkedSet<BrokerId>) -> ReplicaGroups {
         self.group_replicas(|broker, _| brokers.contains(&broker))
     }
 
@@ -226,4 +227,4 @@ impl ControllerContext {
 }
 
 /// Replicas grouped by the broker that holds them.
-pub(super) type ReplicaGroups = BTreeMap<BrokerId, Vec<TopicPartition>>;
+pub(super) type ReplicaGroups = ChunkedMap<BrokerId, Vec<TopicPartition>>;

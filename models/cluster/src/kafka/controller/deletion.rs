@@ -1,8 +1,9 @@
 //! Topic deletion (`TopicDeletionManager`). Brokers stop serving the topic at once, but its znodes, and with them its
 //! name, stay until every replica has confirmed. One unreachable broker or a reassignment delays that indefinitely.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::dynamic_config::Resource;
@@ -24,7 +25,7 @@ pub(super) enum Deletion {
         /// Number of partitions.
         partitions: u16,
         /// Replicas that have not confirmed.
-        pending: BTreeSet<(BrokerId, TopicPartition)>,
+        pending: ChunkedSet<(BrokerId, TopicPartition)>,
     },
 }
 

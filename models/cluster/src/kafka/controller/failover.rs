@@ -182,7 +182,7 @@ impl KafkaController {
                 self.context.live_brokers.get(*id).is_some_and(|registered| *registered > stat.mzxid.0 as i64)
             };
             for broker in leadership.state.isr.iter().filter(unnoticed).copied().collect::<Vec<_>>() {
-                let moved = self.context.live_brokers.remove_entry(&broker);
+                let moved = self.context.live_brokers.remove(&broker).map(|epoch| (broker, epoch));
                 self.context.unnoticed_restarts.extend(moved);
             }
         }

@@ -1,7 +1,7 @@
 //! `ZkPartitionStateMachine`: partition initialisation and leader election.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::dynamic_config::{Resource, UNCLEAN_ELECTION};
@@ -30,7 +30,7 @@ pub(super) struct Election {
 impl KafkaController {
     /// `PartitionStateMachine.startup`.
     pub(super) fn partition_state_machine_startup(&mut self) {
-        let dead: BTreeSet<TopicPartition> = self.context.with_offline_leader().into_iter().collect();
+        let dead: ChunkedSet<TopicPartition> = self.context.with_offline_leader().into_iter().collect();
         for (partition, info) in self.context.partitions_mut() {
             info.state = match &info.leadership {
                 None => PartitionState::New,
@@ -99,7 +99,7 @@ impl KafkaController {
             Some((*partition, state))
         };
         let init: Initialization = partitions.iter().filter_map(first_state).collect();
-        let topics: BTreeSet<Topic> = init.iter().map(|(partition, _)| partition.topic).collect();
+        let topics: ChunkedSet<Topic> = init.iter().map(|(partition, _)| partition.topic).collect();
         let parents = topics.iter().map(|topic| create(&format!("{}/partitions", znode::topic_path(*topic)), ""));
         self.submit_fenced(io, parents.collect(), Continuation::InitTopics(init));
     }
@@ -216,10 +216,10 @@ impl KafkaController {
         let undecided = |(p, state, _): &(TopicPartition, LeaderAndIsr, Vec<BrokerId>)| {
             (!election::has_live_isr(&self.context, *p, state)).then_some(p.topic)
         };
-        let topics: BTreeSet<Topic> = match strategy {
+        let topics: ChunkedSet<Topic> = match strategy {
             Strategy::Offline => valid.iter().filter_map(undecided).collect(),
             Strategy::Preferred | Strategy::ControlledShutdown | Strategy::Unclean | Strategy::Reassign => {
-                BTreeSet::new()
+                ChunkedSet::new()
             }
         };
         // `getLogConfigs`: whether a topic allows unclean elections is read at this moment.
@@ -238,7 +238,7 @@ impl KafkaController {
     ) -> Result<(), Failure> {
         let results = absorb(outcome, topics.len())?;
         let default = self.config.unclean_leader_election_enable;
-        let unclean: BTreeMap<Topic, Option<bool>> =
+        let unclean: ChunkedMap<Topic, Option<bool>> =
             topics.iter().copied().zip(results.iter().map(|result| allows_unclean(result, default))).collect();
         // Before KAFKA-1028 (R17a), unclean elections were always allowed.
         let always = self.defects.has(Defect::UncleanElectionDefault);

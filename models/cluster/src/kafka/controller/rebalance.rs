@@ -1,7 +1,6 @@
 //! `checkAndTriggerAutoLeaderRebalance`: periodically moves leadership back to the preferred replicas.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::time::Span;
 
@@ -13,7 +12,7 @@ use crate::messages::Timer;
 
 impl KafkaController {
     pub(super) fn rebalance(&mut self) {
-        let mut by_preferred: BTreeMap<BrokerId, Vec<TopicPartition>> = BTreeMap::new();
+        let mut by_preferred: ChunkedMap<BrokerId, Vec<TopicPartition>> = ChunkedMap::new();
         for (partition, info) in self.context.partitions() {
             if let Some(preferred) = info.replicas.first() {
                 by_preferred.entry(*preferred).or_default().push(*partition);

@@ -1,8 +1,9 @@
 //! `ControllerBrokerRequestBatch`: collects requests during state changes, and flushes one request per broker and kind.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, TopicPartition};
 
@@ -16,11 +17,11 @@ use crate::messages::Ctx;
 /// A request batch. It belongs to the process, not to the controller's term; see `Defect::PoisonedRequestBatch`.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct RequestBatch {
-    leader_and_isr: BTreeMap<BrokerId, BTreeMap<TopicPartition, PartitionLeadership>>,
+    leader_and_isr: ChunkedMap<BrokerId, ChunkedMap<TopicPartition, PartitionLeadership>>,
     /// For each broker and partition: the leader epoch, and whether to delete the replica.
-    stop_replica: BTreeMap<BrokerId, BTreeMap<TopicPartition, (i32, bool)>>,
-    metadata_brokers: BTreeSet<BrokerId>,
-    metadata_partitions: BTreeMap<TopicPartition, PartitionLeadership>,
+    stop_replica: ChunkedMap<BrokerId, ChunkedMap<TopicPartition, (i32, bool)>>,
+    metadata_brokers: ChunkedSet<BrokerId>,
+    metadata_partitions: ChunkedMap<TopicPartition, PartitionLeadership>,
 }
 
 impl RequestBatch {
@@ -97,7 +98,7 @@ impl RequestBatch {
         let controller_epoch = context.epoch;
         for (broker, partitions) in batch.leader_and_isr {
             let Some(broker_epoch) = epoch_of(&broker) else { continue };
-            let leaders: BTreeSet<BrokerId> = partitions.values().filter_map(|p| p.state.leader).collect();
+            let leaders: ChunkedSet<BrokerId> = partitions.values().filter_map(|p| p.state.leader).collect();
             let request = LeaderAndIsrRequest {
                 controller: me,
                 controller_epoch,

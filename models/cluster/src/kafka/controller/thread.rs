@@ -2,9 +2,11 @@
 //! is modelled as data, because Kafka's thread blocks on ZooKeeper in the middle of an event
 //! (`KafkaZkClient.retryRequestsUntilConnected`).
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition, Zxid};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse, ElectionType};
@@ -121,8 +123,8 @@ pub(super) enum Call {
     Failover(FailoverStep),
     ReplicaStateMachineStartup,
     PartitionStateMachineStartup,
-    BrokerStartup(BTreeMap<BrokerId, i64>),
-    BrokerFailure(BTreeSet<BrokerId>),
+    BrokerStartup(ChunkedMap<BrokerId, i64>),
+    BrokerFailure(ChunkedSet<BrokerId>),
     ReplicasBecomeOffline(ReplicaGroups),
     UpdateMetadataUnlessElected,
     TriggerOnlinePartitions,

@@ -1,9 +1,10 @@
 //! Partition assignors. A classic group's leader runs them (`ConsumerPartitionAssignor`); with the consumer protocol,
 //! the coordinator does.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{MemberId, Topic, TopicPartition};
 
 use crate::kafka::config::Strategy;
@@ -15,7 +16,8 @@ pub(in crate::kafka) fn assign(
     members: &[(MemberId, Subscription)],
     partitions: &[TopicPartition],
 ) -> Assignment {
-    let mut shares: BTreeMap<MemberId, Vec<TopicPartition>> = members.iter().map(|(id, _)| (*id, Vec::new())).collect();
+    let mut shares: ChunkedMap<MemberId, Vec<TopicPartition>> =
+        members.iter().map(|(id, _)| (*id, Vec::new())).collect();
     let readers = |topic: Topic| members.iter().filter(move |(_, s)| s.topics.contains(&topic)).map(|(id, _)| *id);
     match strategy {
         // A modelled consumer never offers a real client's protocol, so its group cannot elect one.
@@ -31,7 +33,7 @@ pub(in crate::kafka) fn assign(
             let ids: Vec<_> = shares.keys().copied().collect();
             let mut next = 0;
             for partition in partitions {
-                let reads: BTreeSet<_> = readers(partition.topic).collect();
+                let reads: ChunkedSet<_> = readers(partition.topic).collect();
                 let turn = (next..next + ids.len()).find(|turn| reads.contains(&ids[turn % ids.len()]));
                 if let Some(turn) = turn {
                     shares.entry(ids[turn % ids.len()]).or_default().push(*partition);
@@ -52,7 +54,7 @@ pub(in crate::kafka) fn assign(
 }
 
 /// `RangeAssignor`: equal contiguous ranges, with one extra partition for the first members.
-fn range(partitions: &[TopicPartition], readers: &[MemberId], shares: &mut BTreeMap<MemberId, Vec<TopicPartition>>) {
+fn range(partitions: &[TopicPartition], readers: &[MemberId], shares: &mut ChunkedMap<MemberId, Vec<TopicPartition>>) {
     let mut left = partitions;
     for (index, id) in readers.iter().enumerate() {
         let length = left.len().div_ceil(readers.len() - index);
@@ -67,13 +69,13 @@ fn range(partitions: &[TopicPartition], readers: &[MemberId], shares: &mut BTree
 fn sticky(
     members: &[(MemberId, Subscription)],
     partitions: &[TopicPartition],
-    shares: &mut BTreeMap<MemberId, Vec<TopicPartition>>,
+    shares: &mut ChunkedMap<MemberId, Vec<TopicPartition>>,
 ) {
     let readers: Vec<_> = members.iter().filter(|(_, s)| !s.topics.is_empty()).collect();
     if readers.is_empty() {
         return;
     }
-    let mut free: BTreeSet<_> = partitions.iter().copied().collect();
+    let mut free: ChunkedSet<_> = partitions.iter().copied().collect();
     let base_share = partitions.len() / readers.len();
     let mut larger = partitions.len() % readers.len();
     for (id, subscription) in &readers {
@@ -110,7 +112,7 @@ fn sticky(
 fn sticky_for_unequal_subscriptions(
     members: &[(MemberId, Subscription)],
     partitions: &[TopicPartition],
-    shares: &mut BTreeMap<MemberId, Vec<TopicPartition>>,
+    shares: &mut ChunkedMap<MemberId, Vec<TopicPartition>>,
 ) {
     let readers = |topic: Topic| (0..members.len()).filter(move |at| members[*at].1.topics.contains(&topic));
     let mut partitions = partitions.to_vec();
@@ -160,8 +162,8 @@ fn members_get_only_partitions_of_their_own_topics() {
             instance: Default::default(),
         };
         let assignment = assign(strategy, &[(MemberId(1), both), (MemberId(2), first)], &partitions);
-        let shares: Vec<BTreeSet<_>> = assignment.iter().map(|(_, share)| share.iter().copied().collect()).collect();
-        assert_eq!(shares, expected.map(|share| share.iter().map(id).collect::<BTreeSet<_>>()), "{strategy:?}");
+        let shares: Vec<ChunkedSet<_>> = assignment.iter().map(|(_, share)| share.iter().copied().collect()).collect();
+        assert_eq!(shares, expected.map(|share| share.iter().map(id).collect::<ChunkedSet<_>>()), "{strategy:?}");
     };
     check(Strategy::Range, &[], [&[(0, 0), (0, 1), (1, 0), (1, 1)], &[(0, 2), (0, 3)]]);
     check(Strategy::RoundRobin, &[], [&[(0, 0), (0, 2), (1, 0), (1, 1)], &[(0, 1), (0, 3)]]);

@@ -1,9 +1,9 @@
 //! JoinGroup and the join phase of a rebalance (`handleJoinGroup`, `prepareRebalance`, `onCompleteJoin`).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_types::application::Blob;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, MemberId};
 use faultline_types::kafka::group::events::MembershipEvent;
 use faultline_types::observation::{Observation, RemovalReason};
@@ -158,7 +158,7 @@ impl GroupCoordinator {
             group.transition_to(Phase::Empty);
             group.empty_since = Some(host.ctx.wall);
             observe_state(host.ctx, &self.config, name, group);
-            let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &BTreeMap::new())));
+            let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &ChunkedMap::new())));
             let partition = self.partition_of(name);
             self.appends.append(host, &self.config, partition, [record].into(), Pending::Nothing);
             return;

@@ -1,9 +1,9 @@
 //! Loads and unloads of offsets partitions, in the order of leader epochs (`onElection`, `onResignation`,
 //! `loadGroupsAndOffsets`, `removeGroupsAndOffsets`).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::kafka::group::consumer::ConsumerGroupState;
@@ -35,7 +35,7 @@ pub(super) enum Role {
 pub(super) struct Load {
     partition: u16,
     leader_epoch: i32,
-    groups: BTreeMap<Group, Found>,
+    groups: ChunkedMap<Group, Found>,
     pending: PendingOffsets,
 }
 
@@ -44,7 +44,7 @@ struct Found {
     group: Option<Arc<StoredGroup>>,
     /// The state of a KIP-848 group and the offset of its record. At most one of this and `group` is set.
     consumer: Option<(Arc<ConsumerGroupState>, u64)>,
-    offsets: BTreeMap<TopicPartition, Stored>,
+    offsets: ChunkedMap<TopicPartition, Stored>,
     empty_since: Option<Instant>,
 }
 
@@ -156,9 +156,9 @@ impl GroupCoordinator {
 }
 
 /// Replays a log, keeping each group's last generation and last committed offsets, and the offsets of open transactions.
-fn read(batches: &[Arc<RecordBatch>]) -> (BTreeMap<Group, Found>, PendingOffsets) {
+fn read(batches: &[Arc<RecordBatch>]) -> (ChunkedMap<Group, Found>, PendingOffsets) {
     let mut pending = PendingOffsets::default();
-    let mut groups: BTreeMap<Group, Found> = BTreeMap::new();
+    let mut groups: ChunkedMap<Group, Found> = ChunkedMap::new();
     for batch in batches {
         if let (Some(TxnPart::Marker { outcome, .. }), Some(mark)) = (batch.transaction.0, batch.producer) {
             for (group, partition, stored) in pending.end(mark.id, outcome, batch.base_offset) {

@@ -30,9 +30,10 @@ mod waits;
 
 pub use faultline_types::kafka::group::{config, events, messages, offsets_partition};
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defects;
 use faultline_types::id::{Group, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::group::consumer::ConsumerGroupState;
@@ -90,7 +91,7 @@ enum Pending {
 #[derive(Clone, Debug, Default, Hash)]
 struct Appends {
     last: u64,
-    pending: BTreeMap<u64, Pending>,
+    pending: ChunkedMap<u64, Pending>,
     /// Set since 4.0.
     runtime: Option<Runtime>,
 }
@@ -128,16 +129,16 @@ pub struct GroupCoordinator {
     config: Arc<BrokerConfig>,
     defects: Defects,
     /// The highest leader epoch at which each partition was loaded or unloaded (KAFKA-10614).
-    epochs: BTreeMap<u16, i32>,
-    partitions: BTreeMap<u16, Role>,
-    loads: BTreeMap<u64, Load>,
+    epochs: ChunkedMap<u16, i32>,
+    partitions: ChunkedMap<u16, Role>,
+    loads: ChunkedMap<u64, Load>,
     last_load: u64,
-    groups: BTreeMap<Group, GroupMetadata>,
+    groups: ChunkedMap<Group, GroupMetadata>,
     appends: Appends,
     /// The offsets of open transactions, by partition.
-    pending_offsets: BTreeMap<u16, transactions::PendingOffsets>,
+    pending_offsets: ChunkedMap<u16, transactions::PendingOffsets>,
     /// The deleted topics whose offsets have been removed.
-    deleted_topics: BTreeSet<(Topic, TopicId)>,
+    deleted_topics: ChunkedSet<(Topic, TopicId)>,
     /// The time for which the timer is set.
     armed: Option<Instant>,
     /// The time at which the coordinator started or last scanned for expired offsets.
@@ -150,14 +151,14 @@ impl GroupCoordinator {
         Self {
             config,
             defects,
-            epochs: BTreeMap::new(),
-            partitions: BTreeMap::new(),
-            loads: BTreeMap::new(),
+            epochs: ChunkedMap::new(),
+            partitions: ChunkedMap::new(),
+            loads: ChunkedMap::new(),
             last_load: 0,
-            groups: BTreeMap::new(),
+            groups: ChunkedMap::new(),
             appends: Appends::default(),
-            pending_offsets: BTreeMap::new(),
-            deleted_topics: BTreeSet::new(),
+            pending_offsets: ChunkedMap::new(),
+            deleted_topics: ChunkedSet::new(),
             armed: None,
             last_scan: None,
         }

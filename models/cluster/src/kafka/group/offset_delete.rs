@@ -1,7 +1,6 @@
 //! OffsetDelete (`handleDeleteOffsets`, KIP-496).
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, TopicPartition};
 use faultline_types::observation::Observation;
 
@@ -35,7 +34,7 @@ impl GroupCoordinator {
             (true, false) => (id, ErrorCode::None),
         };
         let results: Vec<_> = partitions.iter().map(result).collect();
-        let deleted: BTreeSet<_> = results.iter().filter(|it| it.1 == ErrorCode::None).map(|it| it.0).collect();
+        let deleted: ChunkedSet<_> = results.iter().filter(|it| it.1 == ErrorCode::None).map(|it| it.0).collect();
         if !deleted.is_empty() {
             self.remove_offsets(host, name, &deleted);
         }
@@ -45,7 +44,7 @@ impl GroupCoordinator {
     }
 
     /// Writes tombstones. Commits that precede them in the log must not bring an offset back when they complete.
-    fn remove_offsets(&mut self, host: &mut Host<'_, '_>, name: &Group, deleted: &BTreeSet<TopicPartition>) {
+    fn remove_offsets(&mut self, host: &mut Host<'_, '_>, name: &Group, deleted: &ChunkedSet<TopicPartition>) {
         let log = self.partition_of(name);
         if let Some(group) = self.groups.get_mut(name) {
             group.offsets.retain(|id, _| !deleted.contains(id));

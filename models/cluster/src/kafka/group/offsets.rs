@@ -1,8 +1,9 @@
 //! OffsetCommit and OffsetFetch (`doCommitOffsets`, `storeOffsets`, `getOffsets`), and the offsets of deleted topics.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::observation::{GroupState, Observation};
 
@@ -45,9 +46,9 @@ impl GroupCoordinator {
         if deleted.len() == self.deleted_topics.len() {
             return;
         }
-        let topics: BTreeSet<Topic> = deleted.difference(&self.deleted_topics).map(|(topic, _)| *topic).collect();
-        self.deleted_topics.clone_from(deleted);
-        let mut removed: BTreeMap<Group, BTreeSet<TopicPartition>> = BTreeMap::new();
+        let topics: ChunkedSet<Topic> =
+            deleted.iter().filter(|it| self.deleted_topics.insert(**it)).map(|(topic, _)| *topic).collect();
+        let mut removed: ChunkedMap<Group, ChunkedSet<TopicPartition>> = ChunkedMap::new();
         let mut keeps = |group: &Group, partition: TopicPartition| {
             let is_deleted = topics.contains(&partition.topic);
             if is_deleted {

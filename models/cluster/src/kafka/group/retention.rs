@@ -1,7 +1,6 @@
 //! The expiry of committed offsets and of empty groups (KIP-211; `cleanupGroupMetadata`, `removeExpiredOffsets`).
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::kafka::cleanup::events::ExpiredOffsets;
@@ -70,9 +69,9 @@ impl GroupCoordinator {
     }
 
     /// Returns the partitions for which a group's commit awaits replication or the end of its transaction.
-    fn pending_commits(&self, name: &Group) -> BTreeSet<TopicPartition> {
+    fn pending_commits(&self, name: &Group) -> ChunkedSet<TopicPartition> {
         let transactional = self.pending_offsets.get(&self.partition_of(name).partition);
-        let mut partitions: BTreeSet<_> = transactional.iter().flat_map(|it| it.partitions_of(name)).collect();
+        let mut partitions: ChunkedSet<_> = transactional.iter().flat_map(|it| it.partitions_of(name)).collect();
         for pending in self.appends.pending.values() {
             if let Pending::Commit { commit, .. } = pending
                 && commit.membership.group == *name
@@ -107,7 +106,7 @@ impl GroupCoordinator {
 
 impl GroupMetadata {
     /// Returns the topics that any member subscribes to.
-    pub(super) fn subscribed_topics(&self) -> BTreeSet<Topic> {
+    pub(super) fn subscribed_topics(&self) -> ChunkedSet<Topic> {
         let classic = self.members.values().map(|member| &member.subscription.topics);
         let modern = self.consumer.iter().flat_map(|it| it.state.members.values()).map(|member| &member.topics);
         classic.chain(modern).flat_map(|topics| topics.iter().copied()).collect()

@@ -8,9 +8,10 @@
 //! The same timeout applies to a JoinGroup or SyncGroup that waits for other members while earlier writes are pending.
 //! Records that were above the high watermark when a partition was loaded count as pending writes.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::kafka::group::consumer::ConsumerHeartbeatResponse;
@@ -73,12 +74,12 @@ pub(super) struct Runtime {
     linger: Span,
     /// The longest time that an event waits for the coordinator's thread.
     pub(super) thread_delay: Span,
-    batches: BTreeMap<u16, Batch>,
+    batches: ChunkedMap<u16, Batch>,
     /// Oldest first.
     pub(super) watched: Vec<Watched>,
-    pub(super) unloads: BTreeMap<u16, QueuedUnload>,
+    pub(super) unloads: ChunkedMap<u16, QueuedUnload>,
     /// The newest uncommitted append of each partition.
-    newest: BTreeMap<u16, u64>,
+    newest: ChunkedMap<u16, u64>,
     /// Oldest first, which is also the order of the timeouts.
     waiting: VecDeque<Waiting>,
 }
@@ -92,10 +93,10 @@ impl Runtime {
             rules,
             linger: Span::from_ms(u64::try_from(linger).unwrap_or(0)),
             thread_delay,
-            batches: BTreeMap::new(),
+            batches: ChunkedMap::new(),
             watched: Vec::new(),
-            unloads: BTreeMap::new(),
-            newest: BTreeMap::new(),
+            unloads: ChunkedMap::new(),
+            newest: ChunkedMap::new(),
             waiting: VecDeque::new(),
         }
     }

@@ -1,9 +1,10 @@
 //! `GroupMetadata`, `MemberMetadata`: one group as its coordinator holds it in memory.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_types::application::Blob;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::observation::GroupState;
 use faultline_types::time::{Instant, Span};
@@ -93,16 +94,16 @@ pub(super) struct GroupMetadata {
     pub(super) generation: i32,
     pub(super) strategy: Option<Strategy>,
     pub(super) leader: Option<MemberId>,
-    pub(super) members: BTreeMap<MemberId, Member>,
+    pub(super) members: ChunkedMap<MemberId, Member>,
     /// Member ids issued but not yet used to rejoin, with their deadlines (KIP-394).
-    pub(super) pending: BTreeMap<MemberId, Instant>,
+    pub(super) pending: ChunkedMap<MemberId, Instant>,
     /// Former ids of static members, whose instance has joined again.
-    pub(super) fenced: BTreeSet<MemberId>,
+    pub(super) fenced: ChunkedSet<MemberId>,
     /// The deadline for members to send SyncGroup (KAFKA-12890).
     pub(super) sync_until: Option<Instant>,
     /// A member arrived during the initial delay.
     pub(super) new_member_added: bool,
-    pub(super) offsets: BTreeMap<TopicPartition, Stored>,
+    pub(super) offsets: ChunkedMap<TopicPartition, Stored>,
     /// The wall-clock time at which a classic group last became empty (`currentStateTimestamp`).
     pub(super) empty_since: Option<Instant>,
     /// Set if the group uses the consumer protocol. As a classic group, it is then empty.
@@ -116,12 +117,12 @@ impl Default for GroupMetadata {
             generation: 0,
             strategy: None,
             leader: None,
-            members: BTreeMap::new(),
-            pending: BTreeMap::new(),
-            fenced: BTreeSet::new(),
+            members: ChunkedMap::new(),
+            pending: ChunkedMap::new(),
+            fenced: ChunkedSet::new(),
             sync_until: None,
             new_member_added: false,
-            offsets: BTreeMap::new(),
+            offsets: ChunkedMap::new(),
             empty_since: None,
             consumer: None,
         }
@@ -156,7 +157,7 @@ impl GroupMetadata {
     }
 
     /// Returns the metadata to persist.
-    pub(super) fn stored(&self, group: Group, assignment: &BTreeMap<MemberId, Arc<[TopicPartition]>>) -> StoredGroup {
+    pub(super) fn stored(&self, group: Group, assignment: &ChunkedMap<MemberId, Arc<[TopicPartition]>>) -> StoredGroup {
         let member = |(id, member): (&MemberId, &Member)| StoredMember {
             member: *id,
             session_timeout: member.session_timeout,
@@ -234,7 +235,7 @@ impl GroupMetadata {
     pub(super) fn elect_strategy(&self) -> Option<Strategy> {
         let votes =
             self.members.values().filter_map(|m| m.strategies.iter().copied().find(|s| self.is_supported_by_all(*s)));
-        let mut counts: BTreeMap<Strategy, u32> = BTreeMap::new();
+        let mut counts: ChunkedMap<Strategy, u32> = ChunkedMap::new();
         votes.for_each(|vote| *counts.entry(vote).or_default() += 1);
         let max_votes = counts.values().copied().max()?;
         counts.into_iter().find(|(_, count)| *count == max_votes).map(|(strategy, _)| strategy)
@@ -260,7 +261,7 @@ impl GroupMetadata {
     }
 
     /// Returns the members that have not sent SyncGroup yet.
-    pub(super) fn unsynced(&self) -> BTreeSet<MemberId> {
+    pub(super) fn unsynced(&self) -> ChunkedSet<MemberId> {
         self.members.iter().filter(|(_, member)| !member.synced).map(|(id, _)| *id).collect()
     }
 

@@ -1,9 +1,9 @@
 //! Joins that need no second round trip for a member id: static members (KIP-345), and JoinGroup before version 4.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_types::application::Blob;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -158,7 +158,7 @@ impl GroupMetadata {
     }
 
     /// Returns the current assignment.
-    pub(super) fn assignments(&self) -> BTreeMap<MemberId, Arc<[TopicPartition]>> {
+    pub(super) fn assignments(&self) -> ChunkedMap<MemberId, Arc<[TopicPartition]>> {
         self.members.iter().map(|(id, member)| (*id, Arc::clone(&member.assignment))).collect()
     }
 }

@@ -1,8 +1,8 @@
 //! SyncGroup, Heartbeat and LeaveGroup.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, MemberId};
 use faultline_types::observation::{Observation, RemovalReason};
 
@@ -47,7 +47,7 @@ impl GroupCoordinator {
                 member.awaiting_sync = Some(origin);
                 member.synced = true;
                 if leads {
-                    let encoded: BTreeMap<_, _> = encoded.0.into_iter().collect();
+                    let encoded: ChunkedMap<_, _> = encoded.0.into_iter().collect();
                     for (id, member) in &mut group.members {
                         member.encoded_assignment = encoded.get(id).copied().unwrap_or_default();
                     }
@@ -77,7 +77,7 @@ impl GroupCoordinator {
             return;
         }
         let error = store_error(error);
-        let mut given: BTreeMap<_, _> = assignments.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
+        let mut given: ChunkedMap<_, _> = assignments.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
         for (id, member) in &mut group.members {
             member.assignment =
                 if error == ErrorCode::None { given.remove(id).unwrap_or_default() } else { Arc::default() };

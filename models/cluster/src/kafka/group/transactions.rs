@@ -1,8 +1,7 @@
 //! Offsets that are committed in a transaction (KIP-447). They stay pending until the producer's marker reaches the
 //! group's partition, and consumers that ask for stable offsets wait for that.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, ProducerId, TopicPartition};
 use faultline_types::kafka::transaction::Outcome;
@@ -18,7 +17,7 @@ use crate::kafka::protocol::ErrorCode;
 /// The offsets of open transactions in one partition of `__consumer_offsets`.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct PendingOffsets {
-    open: BTreeMap<ProducerId, Vec<(Group, TopicPartition, Stored)>>,
+    open: ChunkedMap<ProducerId, Vec<(Group, TopicPartition, Stored)>>,
     /// Whether any transaction has written to the partition.
     is_used: bool,
 }
@@ -61,7 +60,7 @@ impl PendingOffsets {
 }
 
 /// Applies a committed offset unless a later record of the log has replaced it.
-pub(super) fn apply(offsets: &mut BTreeMap<TopicPartition, Stored>, partition: TopicPartition, stored: Stored) {
+pub(super) fn apply(offsets: &mut ChunkedMap<TopicPartition, Stored>, partition: TopicPartition, stored: Stored) {
     if offsets.get(&partition).is_none_or(|known| known.at <= stored.at) {
         offsets.insert(partition, stored);
     }

@@ -1,8 +1,9 @@
 //! State of one fetcher thread (`AbstractFetcherThread`, `FetchSessionHandler`): its partitions and its fetch session
 //! with the source broker. At most one request is in flight.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Address, BrokerId, TimerId, TopicId, TopicPartition};
 use faultline_types::sorted_set::SortedSet;
@@ -109,7 +110,7 @@ pub(super) struct Fetcher {
     partitions: PartitionMap<FetchState>,
     /// Partitions whose state may differ from the source broker's session.
     changed: SortedSet<TopicPartition>,
-    delayed: BTreeSet<(Instant, TopicPartition)>,
+    delayed: ChunkedSet<(Instant, TopicPartition)>,
     truncating: SortedSet<TopicPartition>,
     lookups: VecDeque<Lookup>,
     session: SessionHandler,
@@ -133,7 +134,7 @@ impl Fetcher {
             backoff_armed: None,
             partitions: PartitionMap::default(),
             changed: SortedSet::default(),
-            delayed: BTreeSet::new(),
+            delayed: ChunkedSet::new(),
             truncating: SortedSet::default(),
             lookups: VecDeque::new(),
             session: SessionHandler::default(),

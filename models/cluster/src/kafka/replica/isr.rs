@@ -1,8 +1,9 @@
 //! The leader's view of the ISR: committed, or with one change in flight to the controller (KIP-497).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, TopicPartition};
 
 use crate::kafka::protocol::AlterPartitionItem;
@@ -58,11 +59,11 @@ impl IsrState {
 /// time. Changes submitted meanwhile wait for the response, so the first change of a burst is sent alone.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct IsrChanges {
-    unsent: BTreeMap<TopicPartition, AlterPartitionItem>,
+    unsent: ChunkedMap<TopicPartition, AlterPartitionItem>,
     /// The next request, until the broker takes it.
     request: Vec<AlterPartitionItem>,
     /// Partitions in `request`, or sent and not yet answered.
-    in_flight: BTreeSet<TopicPartition>,
+    in_flight: ChunkedSet<TopicPartition>,
     /// Whether a request is outstanding or its response is still being handled.
     busy: bool,
 }

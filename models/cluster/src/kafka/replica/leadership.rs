@@ -1,7 +1,6 @@
 //! Role changes requested by the controller (`ReplicaManager.becomeLeaderOrFollower`, `stopReplicas`).
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::kafka::fetcher_of;
@@ -194,7 +193,7 @@ impl ReplicaManager {
         // processed.
         let waits = self.shared.defects.has(Defect::TruncateAfterRoleChange);
         let idle = |fetcher: &Fetcher| fetcher.is_empty() && !(waits && fetcher.in_flight.is_some());
-        let keys: BTreeSet<_> = self.fetchers.iter().filter(|(_, f)| idle(f)).map(|(key, _)| key).collect();
+        let keys: ChunkedSet<_> = self.fetchers.iter().filter(|(_, f)| idle(f)).map(|(key, _)| key).collect();
         for key in keys {
             if let Some(mut fetcher) = self.fetchers.remove(key) {
                 fetcher.channel.shut(ctx);

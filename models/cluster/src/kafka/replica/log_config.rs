@@ -1,8 +1,8 @@
 //! Dynamic configuration of a broker's logs (`DynamicLogConfig`, `TopicConfigHandler`, `BrokerConfigHandler`).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, Topic};
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Resource, Throttle};
 
@@ -17,12 +17,12 @@ pub(super) struct LogConfigs {
     pub(super) file: Arc<BrokerConfig>,
     dynamic: Arc<DynamicConfigs>,
     /// The effective configuration of each topic that has properties of its own.
-    of_topics: BTreeMap<Topic, Arc<BrokerConfig>>,
+    of_topics: ChunkedMap<Topic, Arc<BrokerConfig>>,
 }
 
 impl LogConfigs {
     pub(super) fn new(file: Arc<BrokerConfig>) -> Self {
-        Self { file, dynamic: Arc::default(), of_topics: BTreeMap::new() }
+        Self { file, dynamic: Arc::default(), of_topics: ChunkedMap::new() }
     }
 
     /// Gives a replica its topic's configuration.

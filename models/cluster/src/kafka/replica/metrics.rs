@@ -1,7 +1,7 @@
 //! The metrics of `ReplicaManager` and of its fetchers.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::TopicPartition;
 
 use super::ReplicaManager;
@@ -15,9 +15,9 @@ pub(super) struct ReplicaMetrics {
     /// Whether a role or a committed ISR has changed since the metrics were last reported.
     pub(super) changed: bool,
     /// `FetcherLagStats`, omitting partitions with zero lag.
-    lags: BTreeMap<TopicPartition, u64>,
+    lags: ChunkedMap<TopicPartition, u64>,
     /// `AbstractFetcherManager.failedPartitions`.
-    failed: BTreeSet<TopicPartition>,
+    failed: ChunkedSet<TopicPartition>,
 }
 
 impl ReplicaMetrics {

@@ -67,7 +67,6 @@ mod truncation;
 mod txn_index;
 mod waits;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use self::coordinator::CoordinatorEvent;
@@ -95,6 +94,7 @@ use super::release::KafkaRelease;
 use super::timer_phase::TimerPhase;
 use super::{Addresses, Racks};
 use crate::messages::Ctx;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, ConnId, TopicPartition};
 use faultline_types::kafka::cleanup::messages::TimestampSearch;
@@ -340,7 +340,7 @@ impl ReplicaManager {
         items: Vec<AlterPartitionItem>,
         answer: AlterPartitionResponse,
     ) {
-        let results: BTreeMap<_, _> = answer.partitions.iter().map(|(id, result)| (*id, result)).collect();
+        let results: ChunkedMap<_, _> = answer.partitions.iter().map(|(id, result)| (*id, result)).collect();
         for item in items {
             let Some(result) = results.get(&item.partition).filter(|_| answer.error == ErrorCode::None) else {
                 self.shared.isr_changes.resend(item);

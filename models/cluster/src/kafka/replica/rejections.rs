@@ -4,15 +4,14 @@
 //! that batch, or of a later one, must therefore not be appended afterwards. Such an attempt can arrive only on a
 //! connection that is older than the one with the rejection.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ConnId, ProducerId, TopicPartition};
 
 use crate::kafka::protocol::ProducerMark;
 
 /// For each partition and producer, the first batch that was out of order on the newest connection that had one.
 #[derive(Clone, Debug, Default, Hash)]
-pub(super) struct Rejections(BTreeMap<(TopicPartition, ProducerId), (ConnId, ProducerMark)>);
+pub(super) struct Rejections(ChunkedMap<(TopicPartition, ProducerId), (ConnId, ProducerMark)>);
 
 impl Rejections {
     /// Records that a batch was out of order.

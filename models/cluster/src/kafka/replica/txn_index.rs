@@ -1,8 +1,7 @@
 //! The transactions in one log, from which each replica derives its last stable offset (`ProducerStateManager`,
 //! `TransactionIndex`).
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::transaction::Outcome;
 
@@ -21,7 +20,7 @@ struct Closed {
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct TxnIndex {
     /// First offsets of the open transactions.
-    open: BTreeSet<u64>,
+    open: ChunkedSet<u64>,
     /// In the order of their markers.
     closed: Vec<Closed>,
 }

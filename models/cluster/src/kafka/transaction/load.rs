@@ -1,8 +1,8 @@
 //! Loads and unloads of the partitions of `__transaction_state` (`onElection`, `onResignation`).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Topic, TopicPartition};
 use faultline_types::kafka::transaction::TransactionalId;
@@ -37,12 +37,12 @@ pub(super) struct Shard {
     /// The coordinator epoch: the leader epoch at which the load began.
     pub(super) epoch: i32,
     phase: Phase,
-    pub(super) ids: BTreeMap<TransactionalId, Entry>,
+    pub(super) ids: ChunkedMap<TransactionalId, Entry>,
 }
 
 impl Shard {
     /// Returns the ids, or `CoordinatorLoadInProgress`.
-    pub(super) fn entries(&self) -> Result<&BTreeMap<TransactionalId, Entry>, ErrorCode> {
+    pub(super) fn entries(&self) -> Result<&ChunkedMap<TransactionalId, Entry>, ErrorCode> {
         if self.phase == Phase::Serving { Ok(&self.ids) } else { Err(ErrorCode::CoordinatorLoadInProgress) }
     }
 
@@ -60,7 +60,7 @@ impl Transactions {
     pub(super) fn elected(&mut self, host: &mut Host<'_, '_>, partition: u16, epoch: i32) {
         self.unload(host, partition);
         let load = self.next_number();
-        let mut ids = BTreeMap::new();
+        let mut ids = ChunkedMap::new();
         for batch in host.replicas.read_for_transactions(host.ctx, state_partition(partition), load) {
             for record in batch.content.iter().flat_map(|content| content.iter()) {
                 if let CoordinatorRecord::Transaction(record) = record {

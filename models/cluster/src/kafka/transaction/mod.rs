@@ -22,9 +22,9 @@ mod participant;
 mod rules;
 mod verification;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, ProducerId, TimerId, TopicPartition};
 use faultline_types::kafka::dynamic_config::{MIN_ISR, Properties, UNCLEAN_ELECTION};
@@ -138,13 +138,13 @@ pub(super) struct Transactions {
     /// Whether it has version 2 of WriteTxnMarkers (4.2, KIP-1228).
     pub(super) knows_markers_v2: bool,
     /// The partitions of `__transaction_state` that the broker leads.
-    shards: BTreeMap<u16, Shard>,
+    shards: ChunkedMap<u16, Shard>,
     /// The partitions whose unload waits for ZooKeeper, or has failed.
-    unloads: BTreeMap<u16, Unload>,
+    unloads: ChunkedMap<u16, Unload>,
     /// The last number given to an append, a load or a verification.
     last_number: u64,
-    appends: BTreeMap<u64, Append>,
-    gatherings: BTreeMap<Origin, Gathering>,
+    appends: ChunkedMap<u64, Append>,
+    gatherings: ChunkedMap<Origin, Gathering>,
     markers: Outbox<Unmarked>,
     /// Markers that wait for the retry timer.
     parked: Vec<Unmarked>,
@@ -154,7 +154,7 @@ pub(super) struct Transactions {
     is_scanning: bool,
     /// The time since which InitProducerId has found no producer id.
     starved_since: Option<Instant>,
-    verifications: BTreeMap<u64, Verification>,
+    verifications: ChunkedMap<u64, Verification>,
     verification_requests: Outbox<VerificationRequest>,
 }
 
@@ -168,18 +168,18 @@ impl Transactions {
             knows_verification: spec.release.is_none_or(|release| release.has("3.6.0")),
             knows_v2: rules.is_some_and(|it| it.transaction_v2),
             knows_markers_v2: rules.is_some_and(|it| it.supported_version >= MetadataVersion { major: 4, minor: 2 }),
-            shards: BTreeMap::new(),
-            unloads: BTreeMap::new(),
+            shards: ChunkedMap::new(),
+            unloads: ChunkedMap::new(),
             last_number: 0,
-            appends: BTreeMap::new(),
-            gatherings: BTreeMap::new(),
+            appends: ChunkedMap::new(),
+            gatherings: ChunkedMap::new(),
             markers: Outbox::new(TxnChannel::Markers, spec),
             parked: Vec::new(),
             incomplete: Vec::new(),
             is_retry_scheduled: false,
             is_scanning: false,
             starved_since: None,
-            verifications: BTreeMap::new(),
+            verifications: ChunkedMap::new(),
             verification_requests: Outbox::new(TxnChannel::Verification, spec),
         }
     }

@@ -1,7 +1,6 @@
 //! `InterBrokerSendThread`: queues items per broker, and sends all that are queued in one request at a time.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, ConnId};
 use faultline_types::kafka::transaction::messages::TxnResponse;
 use faultline_types::time::Span;
@@ -30,7 +29,7 @@ pub(super) struct Outbox<T> {
     addresses: Addresses,
     limits: ChannelLimits,
     request_timeout: Span,
-    links: BTreeMap<BrokerId, Link<T>>,
+    links: ChunkedMap<BrokerId, Link<T>>,
 }
 
 impl<T> Outbox<T> {
@@ -44,7 +43,7 @@ impl<T> Outbox<T> {
             blocking: None,
         };
         let request_timeout = ms(spec.config.request_timeout_ms);
-        Self { name, addresses: spec.addresses.clone(), limits, request_timeout, links: BTreeMap::new() }
+        Self { name, addresses: spec.addresses.clone(), limits, request_timeout, links: ChunkedMap::new() }
     }
 
     /// Queues an item for [`Self::flush`]. Returns it if the broker has no address.

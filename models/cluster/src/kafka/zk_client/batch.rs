@@ -1,7 +1,9 @@
 //! `handleRequests` and `retryRequestsUntilConnected`: batches share the permits of one semaphore, and requests lost
 //! with a connection are resent.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use faultline_types::chunked_map::ChunkedMap;
 
 use super::{ZkBatch, ZkReply};
 use crate::zk::client::ZkRequestId;
@@ -38,10 +40,10 @@ struct Batch {
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Batches {
     last: u64,
-    batches: BTreeMap<ZkBatch, Batch>,
+    batches: ChunkedMap<ZkBatch, Batch>,
     /// Requests that wait for a permit, first come first served.
     queue: VecDeque<(ZkBatch, usize)>,
-    in_flight: BTreeMap<ZkRequestId, (ZkBatch, usize)>,
+    in_flight: ChunkedMap<ZkRequestId, (ZkBatch, usize)>,
 }
 
 impl Batches {

@@ -1,8 +1,9 @@
 //! The client itself: the current session handle, the batches, and the registration.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{Address, BrokerId, ConnId, SessionId};
 use faultline_types::observation::Observation;
@@ -64,7 +65,7 @@ pub struct KafkaZkClient {
     zk: ZooKeeper,
     batches: Batches,
     /// Batches that wait for a connection (`waitUntilConnected`).
-    waiting: BTreeSet<ZkBatch>,
+    waiting: ChunkedSet<ZkBatch>,
     registration: Option<Registration>,
     /// The session of the last successful registration of this process; 0 if there was none.
     remembered_session: SessionId,
@@ -79,7 +80,7 @@ impl KafkaZkClient {
         Self {
             zk: ZooKeeper::new(1, spec.handle()),
             batches: Batches::default(),
-            waiting: BTreeSet::new(),
+            waiting: ChunkedSet::new(),
             registration: None,
             remembered_session: SessionId(0),
             expired_at: None,

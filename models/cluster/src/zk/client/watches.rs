@@ -1,7 +1,6 @@
 //! `ZKWatchManager`: the paths that a handle watches, by watch type.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::Zxid;
 
 use crate::zk::protocol::{ClientMessage, Op, OpResult, Path, WatchKind, ZkError};
@@ -28,9 +27,9 @@ impl RequestedWatch {
 /// The data, exist and child watches.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct WatchTables {
-    data: BTreeSet<Path>,
-    exist: BTreeSet<Path>,
-    child: BTreeSet<Path>,
+    data: ChunkedSet<Path>,
+    exist: ChunkedSet<Path>,
+    child: ChunkedSet<Path>,
 }
 
 impl WatchTables {
@@ -55,7 +54,7 @@ impl WatchTables {
 
     /// Returns the message that restores the watches on a new connection, or `None` if there are none.
     pub(super) fn set_watches(&self, relative_zxid: Zxid) -> Option<ClientMessage> {
-        let list = |table: &BTreeSet<Path>| table.iter().cloned().collect::<Vec<_>>();
+        let list = |table: &ChunkedSet<Path>| table.iter().cloned().collect::<Vec<_>>();
         let any = !(self.data.is_empty() && self.exist.is_empty() && self.child.is_empty());
         any.then(|| ClientMessage::SetWatches {
             relative_zxid,

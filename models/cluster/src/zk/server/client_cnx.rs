@@ -1,7 +1,8 @@
 //! The server side of client connections: creates and resumes sessions, and answers each session's requests in order.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{ConnId, SessionId, TimerId, Zxid};
 use faultline_types::time::{Instant, Span};
@@ -52,8 +53,8 @@ struct ClientCnx {
 /// All client connections.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Clients {
-    cnxns: BTreeMap<ConnId, ClientCnx>,
-    by_session: BTreeMap<SessionId, ConnId>,
+    cnxns: ChunkedMap<ConnId, ClientCnx>,
+    by_session: ChunkedMap<SessionId, ConnId>,
 }
 
 impl Clients {

@@ -1,9 +1,7 @@
 //! `QuorumCnxManager`: one connection per pair of servers for the life of the processes, whatever their roles.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
-use faultline_types::id::{Address, ConnId, ProcessId, Sid, TimerId};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::id::{Address, ConnId, Sid, TimerId};
 use faultline_types::time::Span;
 
 use super::ZkServerTimer;
@@ -51,17 +49,17 @@ struct Peer {
 /// The election connections and send queues of one server.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct CnxManager {
-    peers: BTreeMap<Sid, Peer>,
+    peers: ChunkedMap<Sid, Peer>,
     /// Accepted connections whose peer has not identified itself yet.
-    unidentified: BTreeMap<ConnId, TimerId>,
-    by_conn: BTreeMap<ConnId, Sid>,
+    unidentified: ChunkedMap<ConnId, TimerId>,
+    by_conn: ChunkedMap<ConnId, Sid>,
 }
 
 /// This server's id, the ensemble, and the connection timeouts.
 #[derive(Clone, Copy)]
 pub(super) struct Members<'a> {
     pub(super) me: Sid,
-    pub(super) ensemble: &'a Arc<BTreeMap<Sid, ProcessId>>,
+    pub(super) ensemble: &'a super::Ensemble,
     pub(super) cnx_timeout: Span,
     pub(super) greeting_timeout: Span,
 }

@@ -1,8 +1,7 @@
 //! `FastLeaderElection`: votes, rounds and the decision. It performs no I/O: it returns what to send and what to wait
 //! for.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Sid, Zxid};
 use faultline_types::time::Span;
 
@@ -70,8 +69,8 @@ pub(super) struct Election {
     voters: usize,
     initial: Vote,
     proposal: Vote,
-    recvset: BTreeMap<Sid, Notification>,
-    out_of_election: BTreeMap<Sid, Notification>,
+    recvset: ChunkedMap<Sid, Notification>,
+    out_of_election: ChunkedMap<Sid, Notification>,
     finalizing: bool,
     /// `notTimeout`.
     pub(super) interval: Span,
@@ -84,8 +83,8 @@ impl Election {
             voters,
             initial,
             proposal: initial,
-            recvset: BTreeMap::new(),
-            out_of_election: BTreeMap::new(),
+            recvset: ChunkedMap::new(),
+            out_of_election: ChunkedMap::new(),
             finalizing: false,
             interval,
         }
@@ -164,12 +163,12 @@ impl Election {
         Step::Wait
     }
 
-    fn quorum(&self, votes: &BTreeMap<Sid, Notification>, vote: &Notification) -> bool {
+    fn quorum(&self, votes: &ChunkedMap<Sid, Notification>, vote: &Notification) -> bool {
         votes.values().filter(|v| v.agrees(vote)).count() > self.voters / 2
     }
 
     /// `checkLeader`: a server joins a leader only if that leader itself reports that it is leading.
-    fn check_leader(&self, votes: &BTreeMap<Sid, Notification>, n: &Notification, round: u64) -> bool {
+    fn check_leader(&self, votes: &ChunkedMap<Sid, Notification>, n: &Notification, round: u64) -> bool {
         if n.vote.leader == self.me {
             n.round == round
         } else {

@@ -1,7 +1,9 @@
 //! `Leader`: discovery, synchronisation, broadcast, and the loop that checks whether the leader still has a quorum.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ConnId, SessionId, Sid, TimerId, Zxid};
 use faultline_types::observation::{Observation, ZkRole};
 use faultline_types::time::Span;
@@ -47,10 +49,10 @@ pub(super) struct Leader {
     pub(super) epoch: u32,
     /// (currentEpoch, last zxid) when it was elected.
     pub(super) summary: (u32, Zxid),
-    connecting: BTreeSet<Sid>,
-    electing: BTreeSet<Sid>,
-    new_leader_acks: BTreeSet<Sid>,
-    pub(super) handlers: BTreeMap<ConnId, Handler>,
+    connecting: ChunkedSet<Sid>,
+    electing: ChunkedSet<Sid>,
+    new_leader_acks: ChunkedSet<Sid>,
+    pub(super) handlers: ChunkedMap<ConnId, Handler>,
     /// Whether its acceptor thread is running.
     pub(super) accepting: bool,
     pub(super) outstanding: VecDeque<Outstanding>,
@@ -108,15 +110,15 @@ impl Server {
             phase: LeaderPhase::Discovery,
             epoch: 0,
             summary: (current_epoch, last_zxid),
-            connecting: BTreeSet::new(),
-            electing: BTreeSet::new(),
-            new_leader_acks: BTreeSet::new(),
-            handlers: BTreeMap::new(),
+            connecting: ChunkedSet::new(),
+            electing: ChunkedSet::new(),
+            new_leader_acks: ChunkedSet::new(),
+            handlers: ChunkedMap::new(),
             accepting: false,
             outstanding: VecDeque::new(),
             last_proposed: Zxid::ZERO,
             prep: Prep::default(),
-            tracker: SessionTracker::new(self.spec.config.tick(), &BTreeMap::new(), ctx.now),
+            tracker: SessionTracker::new(self.spec.config.tick(), &ChunkedMap::new(), ctx.now),
             expiry: None,
             deadline: None,
             tick: 0,
@@ -264,7 +266,7 @@ impl Server {
         let Role::Leading(leader) = &mut self.role else { return };
         if !leader.tick_skip {
             leader.tick += 1;
-            let synced: BTreeSet<Sid> = leader
+            let synced: ChunkedSet<Sid> = leader
                 .handlers
                 .values()
                 .filter(|handler| leader.tick <= handler.tick_of_next_ack_deadline)

@@ -1,8 +1,9 @@
 //! `Learner` and `Follower`: connecting to the leader, synchronising and following. Packets are queued wherever the
 //! real thread blocks.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Address, ConnId, SessionId, Sid, TimerId, Zxid};
 use faultline_types::observation::{Observation, ZkRole};
@@ -66,7 +67,7 @@ pub(super) struct Learner {
     read_timeout: Span,
     read_timer: Option<TimerId>,
     /// `LearnerSessionTracker`'s table for the next PING.
-    pub(super) touched: BTreeMap<SessionId, Span>,
+    pub(super) touched: ChunkedMap<SessionId, Span>,
 }
 
 #[cfg(test)]
@@ -104,7 +105,7 @@ impl Server {
             last_read: ctx.now,
             read_timeout: ZooKeeperConfig::read_timeout(config.init_limit_span(), ctx.random),
             read_timer: None,
-            touched: BTreeMap::new(),
+            touched: ChunkedMap::new(),
         };
         self.role = Role::Following(Box::new(learner));
         ctx.set_timer(limit, Timer::ZkServer(ZkServerTimer::ConnectLimit(self.generation)));

@@ -1,7 +1,9 @@
 //! `PrepRequestProcessor`: turns a request into a transaction, checked against the tree and everything still in flight.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{SessionId, Zxid};
 
 use super::tree::{DataTree, Node, split};
@@ -34,7 +36,7 @@ impl ChangeRecord {
 /// `outstandingChanges`.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Prep {
-    by_path: BTreeMap<Path, ChangeRecord>,
+    by_path: ChunkedMap<Path, ChangeRecord>,
     order: VecDeque<(Zxid, Path)>,
 }
 
@@ -80,7 +82,7 @@ impl Prep {
 
     /// Returns the session's ephemeral nodes, including changes in flight.
     fn ephemerals(&self, tree: &DataTree, session: SessionId) -> Vec<Path> {
-        let mut paths: BTreeSet<Path> = tree.ephemerals_of(session).cloned().collect();
+        let mut paths: ChunkedSet<Path> = tree.ephemerals_of(session).cloned().collect();
         for (path, record) in &self.by_path {
             if !record.exists {
                 paths.remove(path);

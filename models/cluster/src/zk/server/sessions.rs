@@ -1,7 +1,7 @@
 //! `SessionTrackerImpl` over `ExpiryQueue`: the leader's record of each session's expiry time and owner.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ConnId, SessionId, Sid};
 use faultline_types::time::{Instant, Span};
 
@@ -39,14 +39,14 @@ struct Tracked {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct SessionTracker {
     interval: Span,
-    sessions: BTreeMap<SessionId, Tracked>,
-    buckets: BTreeMap<Instant, BTreeSet<SessionId>>,
+    sessions: ChunkedMap<SessionId, Tracked>,
+    buckets: ChunkedMap<Instant, ChunkedSet<SessionId>>,
 }
 
 impl SessionTracker {
     /// Creates the tracker of a new leader, which gives every session a full timeout.
-    pub(super) fn new(interval: Span, sessions: &BTreeMap<SessionId, Span>, now: Instant) -> Self {
-        let mut tracker = Self { interval, sessions: BTreeMap::new(), buckets: BTreeMap::new() };
+    pub(super) fn new(interval: Span, sessions: &ChunkedMap<SessionId, Span>, now: Instant) -> Self {
+        let mut tracker = Self { interval, sessions: ChunkedMap::new(), buckets: ChunkedMap::new() };
         for (session, timeout) in sessions {
             tracker.track(*session, *timeout, now);
         }
@@ -56,11 +56,11 @@ impl SessionTracker {
     /// `trackSession`: adds the session if it is new, and touches it.
     pub(super) fn track(&mut self, session: SessionId, timeout: Span, now: Instant) {
         let expires = round_up(now + timeout, self.interval);
-        if let std::collections::btree_map::Entry::Vacant(entry) = self.sessions.entry(session) {
-            entry.insert(Tracked { timeout, touched: now, expires, closing: false, owner: None });
-            self.buckets.entry(expires).or_default().insert(session);
-        } else {
+        if self.sessions.contains_key(&session) {
             self.touch(session, timeout, now);
+        } else {
+            self.sessions.insert(session, Tracked { timeout, touched: now, expires, closing: false, owner: None });
+            self.buckets.entry(expires).or_default().insert(session);
         }
     }
 
@@ -119,10 +119,8 @@ impl SessionTracker {
     /// Takes the sessions whose bucket is due, and marks them as closing.
     pub(super) fn expire(&mut self, now: Instant) -> Vec<Expired> {
         let mut due: Vec<SessionId> = Vec::new();
-        while let Some(entry) = self.buckets.first_entry()
-            && *entry.key() <= now
-        {
-            due.extend(entry.remove());
+        while let Some((_, bucket)) = self.buckets.pop_first_if(|expires| *expires <= now) {
+            due.extend(bucket);
         }
         // Closing sessions already have a close in progress.
         let mut expired = Vec::new();
@@ -163,7 +161,7 @@ fn a_session_expires_between_its_timeout_and_one_interval_later() {
     let at = |ms: u64| Instant::from_ns(ms * 1_000_000);
     let tick = Span::from_ms(2000);
     for (touched, due) in [(0, 20_000), (1_999, 20_000), (2_000, 22_000), (3_500, 22_000)] {
-        let mut tracker = SessionTracker::new(tick, &BTreeMap::new(), at(0));
+        let mut tracker = SessionTracker::new(tick, &ChunkedMap::new(), at(0));
         let session = SessionId(7);
         tracker.track(session, Span::from_ms(18_000), at(touched));
         assert_eq!(tracker.next_expiry(), Some(at(due)));
@@ -178,7 +176,7 @@ fn a_session_expires_between_its_timeout_and_one_interval_later() {
 
 #[test]
 fn a_request_from_a_previous_owner_fails_with_session_moved() {
-    let mut tracker = SessionTracker::new(Span::from_ms(2000), &BTreeMap::new(), Instant::ZERO);
+    let mut tracker = SessionTracker::new(Span::from_ms(2000), &ChunkedMap::new(), Instant::ZERO);
     let session = SessionId(7);
     let old = Owner::Learner(ConnId(1));
     let new = Owner::Me;

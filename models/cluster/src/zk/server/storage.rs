@@ -1,7 +1,8 @@
 //! A server's persistent state: the transaction log with its sync thread, the newest snapshot, and the two epochs.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{DiskToken, Zxid};
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
@@ -66,7 +67,7 @@ pub(super) struct Storage {
     held: bool,
     /// Whether the sync thread has been woken but has not run yet.
     waking: bool,
-    pending: BTreeMap<DiskToken, Pending>,
+    pending: ChunkedMap<DiskToken, Pending>,
     next_token: u64,
     /// Incremented on truncation, so that a flush in progress does not cover the records that replace the truncated
     /// ones.

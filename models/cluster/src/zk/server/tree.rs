@@ -1,9 +1,10 @@
 //! `DataTree`: the znodes and sessions after a prefix of the history. Applying a transaction is pure and cannot fail.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{SessionId, Zxid};
 use faultline_types::time::Span;
@@ -22,7 +23,7 @@ pub(super) struct Node {
     /// Incremented for each child created. Clients see a different number; see [`Node::stat`].
     pub(super) cversion: i32,
     pub(super) owner: SessionId,
-    pub(super) children: BTreeSet<Path>,
+    pub(super) children: ChunkedSet<Path>,
     /// This node's contribution to [`DataTree::digest`].
     digest: u64,
 }
@@ -66,9 +67,9 @@ pub(super) struct Change {
 /// The in-memory znodes and sessions of a server.
 #[derive(Clone, Debug)]
 pub(super) struct DataTree {
-    nodes: Arc<BTreeMap<Path, Node>>,
-    ephemerals: Arc<BTreeMap<SessionId, BTreeSet<Path>>>,
-    sessions: Arc<BTreeMap<SessionId, Span>>,
+    nodes: Arc<ChunkedMap<Path, Node>>,
+    ephemerals: Arc<ChunkedMap<SessionId, ChunkedSet<Path>>>,
+    sessions: Arc<ChunkedMap<SessionId, Span>>,
     /// `lastProcessedZxid`: the last transaction, or (e,0) once a leader of epoch e serves.
     last_processed: Zxid,
     /// The last applied transaction and the digest of the history up to it.
@@ -80,7 +81,7 @@ pub(super) struct DataTree {
 impl Default for DataTree {
     /// Returns a tree with the built-in nodes.
     fn default() -> Self {
-        let mut nodes = BTreeMap::from([(Path::from("/"), Node::default())]);
+        let mut nodes = ChunkedMap::from([(Path::from("/"), Node::default())]);
         for (path, parent, name) in [
             ("/zookeeper", "/", "zookeeper"),
             ("/zookeeper/config", "/zookeeper", "config"),
@@ -139,7 +140,7 @@ impl DataTree {
         self.nodes.get(path)
     }
 
-    pub(super) fn sessions(&self) -> &BTreeMap<SessionId, Span> {
+    pub(super) fn sessions(&self) -> &ChunkedMap<SessionId, Span> {
         &self.sessions
     }
 
@@ -270,7 +271,7 @@ impl DataTree {
     /// `DataTree.killSession`: deletes the nodes that the transaction lists, and any others that the session owns here.
     fn kill_session(&mut self, txn: &Txn, listed: &[Path], changes: &mut Vec<Change>) {
         Arc::make_mut(&mut self.sessions).remove(&txn.session);
-        let mut paths: BTreeSet<Path> = self.ephemerals.get(&txn.session).cloned().unwrap_or_default();
+        let mut paths: ChunkedSet<Path> = self.ephemerals.get(&txn.session).cloned().unwrap_or_default();
         paths.extend(listed.iter().filter(|p| self.nodes.get(*p).is_some_and(|n| n.owner == txn.session)).cloned());
         for path in &paths {
             self.delete(txn.zxid, path, changes);

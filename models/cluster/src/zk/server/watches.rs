@@ -1,7 +1,7 @@
 //! `WatchManager`: the connections that watch each node. A watch fires once, and is removed with its connection.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ConnId;
 
 use super::tree::{Change, WatchTable};
@@ -10,9 +10,9 @@ use crate::zk::protocol::{Path, WatchKind};
 /// A server's data and child watches, indexed by path and by connection.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Watches {
-    data: BTreeMap<Path, BTreeSet<ConnId>>,
-    child: BTreeMap<Path, BTreeSet<ConnId>>,
-    by_conn: BTreeMap<ConnId, BTreeSet<(WatchTable, Path)>>,
+    data: ChunkedMap<Path, ChunkedSet<ConnId>>,
+    child: ChunkedMap<Path, ChunkedSet<ConnId>>,
+    by_conn: ChunkedMap<ConnId, ChunkedSet<(WatchTable, Path)>>,
 }
 
 impl Watches {
@@ -41,7 +41,7 @@ impl Watches {
             return fired;
         }
         // A connection with both a data and a child watch on a deleted node is notified once.
-        let mut notified: (Option<&Path>, BTreeSet<ConnId>) = (None, BTreeSet::new());
+        let mut notified: (Option<&Path>, ChunkedSet<ConnId>) = (None, ChunkedSet::new());
         for change in changes {
             let Some(conns) = self.table(change.table).remove(&change.path) else { continue };
             for conn in &conns {
@@ -66,7 +66,7 @@ impl Watches {
         fired
     }
 
-    fn table(&mut self, table: WatchTable) -> &mut BTreeMap<Path, BTreeSet<ConnId>> {
+    fn table(&mut self, table: WatchTable) -> &mut ChunkedMap<Path, ChunkedSet<ConnId>> {
         match table {
             WatchTable::Data => &mut self.data,
             WatchTable::Child => &mut self.child,

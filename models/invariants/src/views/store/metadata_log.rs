@@ -1,8 +1,8 @@
 //! Applies committed records of the KRaft metadata log to the store view.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, TopicId};
 use faultline_types::kafka::assignment::{Assignment, except};
 use faultline_types::kafka::dynamic_config::{Properties, Resource};
@@ -23,7 +23,7 @@ pub(super) struct Read {
     pub(super) level: Option<MetadataVersion>,
     /// The registered brokers, fenced or not, with the highest level that each supports. `None` means the level that
     /// the cluster was formatted with.
-    supported: BTreeMap<BrokerId, Option<MetadataVersion>>,
+    supported: ChunkedMap<BrokerId, Option<MetadataVersion>>,
 }
 
 impl StoreView {

@@ -1,8 +1,8 @@
 //! The part of the store view that operators change: topic ids, assignments and deletions.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::assignment::{Assignment, except};
 use faultline_types::shared_vec::SharedVec;
@@ -46,7 +46,7 @@ struct Placement {
 /// The topics and the replicas of their partitions.
 #[derive(Clone, Debug)]
 pub(super) struct Topics {
-    names: Arc<BTreeMap<Topic, Name>>,
+    names: Arc<ChunkedMap<Topic, Name>>,
     /// The topics that the current transaction or batch creates.
     creating: Vec<Topic>,
     /// The topics that modelled mirrors write.

@@ -1,7 +1,7 @@
 //! Offsets that real consumers committed past records that no client of their group had fetched.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::protocol::ErrorCode;
@@ -16,12 +16,12 @@ use crate::verdict::losses::Losses;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Commits {
-    groups: BTreeMap<ProcessId, BTreeSet<Group>>,
-    reads: BTreeMap<(TopicPartition, ProcessId), Read>,
-    committed: BTreeMap<(Group, TopicPartition), Committed>,
+    groups: ChunkedMap<ProcessId, ChunkedSet<Group>>,
+    reads: ChunkedMap<(TopicPartition, ProcessId), Read>,
+    committed: ChunkedMap<(Group, TopicPartition), Committed>,
     /// Highest log start offset that retention has given any replica, and the one that DeleteRecords last asked for.
-    log_starts: BTreeMap<TopicPartition, u64>,
-    deleted_below: BTreeMap<TopicPartition, u64>,
+    log_starts: ChunkedMap<TopicPartition, u64>,
+    deleted_below: ChunkedMap<TopicPartition, u64>,
 }
 
 /// One client's reads of one partition.

@@ -1,8 +1,7 @@
 //! Commit stalls of real consumers. Their commit interval is unknown, so a wait counts only while they try to commit,
 //! to find their coordinator or to join their group.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, ProcessId};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -16,7 +15,7 @@ const MAX_PAUSE: Span = Span::from_secs(10);
 const USUAL_JOIN: Span = Span::from_secs(10);
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct RealMembers(BTreeMap<ProcessId, Member>);
+pub(super) struct RealMembers(ChunkedMap<ProcessId, Member>);
 
 #[derive(Clone, Debug)]
 struct Member {

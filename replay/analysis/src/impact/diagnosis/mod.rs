@@ -17,8 +17,8 @@ mod steps;
 mod writes;
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::time::Instant;
 use faultline_types::waits::Facts;
@@ -36,7 +36,7 @@ pub(super) struct Diagnosis<'a> {
     state: &'a State,
     facts: Option<&'a dyn Facts>,
     session_servers: Vec<ProcessId>,
-    paths: RefCell<BTreeMap<(ProcessId, ProcessId), Option<Finding>>>,
+    paths: RefCell<ChunkedMap<(ProcessId, ProcessId), Option<Finding>>>,
 }
 
 /// A client's wait for a partition.

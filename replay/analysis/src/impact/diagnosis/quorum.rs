@@ -1,7 +1,7 @@
 //! Waits for the controller, and for the metadata quorum or ZooKeeper ensemble behind it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{FaultId, ProcessId};
 use faultline_types::time::{Instant, Span};
 
@@ -46,24 +46,24 @@ impl Diagnosis<'_> {
     }
 
     /// Returns the faults that keep a process from the voters that have a quorum.
-    pub(in crate::impact) fn quorum_faults(&self, process: ProcessId) -> BTreeSet<FaultId> {
+    pub(in crate::impact) fn quorum_faults(&self, process: ProcessId) -> ChunkedSet<FaultId> {
         let outages = self.session_servers.iter().map(|server| self.outage(process, *server)?.fault);
         let inspected = || self.state.harmed_sessions.get(&process).copied().into_iter().collect();
         outages.collect::<Option<_>>().unwrap_or_else(inspected)
     }
 
     /// Returns the brokers and voters whose traffic with the quorum a fault delays by seconds.
-    pub(in crate::impact) fn harmed_sessions(&self) -> BTreeMap<ProcessId, FaultId> {
+    pub(in crate::impact) fn harmed_sessions(&self) -> ChunkedMap<ProcessId, FaultId> {
         let state = self.state;
         // A session can still expire just after its fault has ended.
         let is_recent = state.last_fault.is_some_and(|at| state.now - at <= AFTERMATH);
         if !state.faults.is_any_active() && !is_recent {
-            return BTreeMap::new();
+            return ChunkedMap::new();
         }
         let since = state.now - state.session_timeout();
         let of_brokers = state.started_brokers().filter_map(|it| Some((it, self.session(it, since)?.fault?)));
         let of_voters = self.voter_pairs().filter_map(|(from, to)| Some((to, self.link(from, to, since)?.fault?)));
-        let mut harmed: BTreeMap<_, _> = of_brokers.chain(of_voters).collect();
+        let mut harmed: ChunkedMap<_, _> = of_brokers.chain(of_voters).collect();
         // A session outlives the connections that a lossy path breaks, so a fault counts for as long as it lasts.
         for (process, fault) in
             state.harmed_sessions.iter().filter(|(_, fault)| is_recent || state.faults.is_active(**fault))

@@ -1,7 +1,6 @@
 //! Follows a leader's high watermark to the follower or the ISR change that it waits for.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ProcessId;
 use faultline_types::time::Span;
 use faultline_types::waits::{Leader, Replica};
@@ -42,7 +41,7 @@ impl Diagnosis<'_> {
     /// Returns the saturated fetcher that has been so for the longest time.
     pub(in crate::impact) fn slowest_fetcher(&self) -> Option<Chain> {
         let led = self.state.partitions.values().filter_map(|partition| Some((partition.leader?, &partition.replicas)));
-        let pairs: BTreeSet<_> =
+        let pairs: ChunkedSet<_> =
             led.flat_map(|(leader, all)| all.iter().map(move |follower| (*follower, leader))).collect();
         let saturation =
             |(follower, leader)| self.link(follower, leader, self.state.now).filter(Finding::is_saturation);

@@ -1,9 +1,8 @@
 //! The progress of a flow's offset translation, which decides where groups resume after a failover.
 
-use std::collections::BTreeMap;
-
 use faultline_scenario::Scenario;
 use faultline_scenario::mirror::Mirror;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, Group, MirrorTopic, ProcessId, Topic, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -15,7 +14,7 @@ use crate::impact::{ReadStall, Reader};
 /// Number of intervals after which a periodic action is overdue. A restart of the task delays it by one interval.
 const ROUNDS: u64 = 2;
 
-type Partitions = BTreeMap<TopicPartition, Mirrored>;
+type Partitions = ChunkedMap<TopicPartition, Mirrored>;
 
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoints {
@@ -28,12 +27,12 @@ pub(super) struct Checkpoints {
     discovery: Span,
     /// `None` unless the flow commits the translated offsets at the target.
     sync_interval: Option<Span>,
-    groups: BTreeMap<Group, Translation>,
+    groups: ChunkedMap<Group, Translation>,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Translation {
-    positions: BTreeMap<TopicPartition, Position>,
+    positions: ChunkedMap<TopicPartition, Position>,
     /// The time at which a checkpoint must have been committed at the target.
     sync_due: Option<Instant>,
     /// Whether the group has had members at the target, which commit their own offsets.
@@ -178,7 +177,7 @@ impl Checkpoints {
         stalls
     }
 
-    pub(super) fn results(&self) -> BTreeMap<Group, TranslatedGroup> {
+    pub(super) fn results(&self) -> ChunkedMap<Group, TranslatedGroup> {
         self.groups.iter().map(|(group, translation)| (group.clone(), translation.result)).collect()
     }
 }

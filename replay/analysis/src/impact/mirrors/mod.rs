@@ -2,10 +2,12 @@
 
 mod checkpoints;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, FaultId, Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::observation::{Observation, Observed};
@@ -38,17 +40,17 @@ pub(super) struct Flow {
     /// The delay that the flow's own settings ask for.
     usual_lag: Span,
     /// By source partition.
-    partitions: BTreeMap<TopicPartition, Mirrored>,
+    partitions: ChunkedMap<TopicPartition, Mirrored>,
     /// The source partition of each remote partition.
-    sources: BTreeMap<TopicPartition, TopicPartition>,
+    sources: ChunkedMap<TopicPartition, TopicPartition>,
     /// The source offsets of the records that each worker has read and not yet written.
-    in_flight: BTreeMap<(ProcessId, TopicPartition), VecDeque<(u64, ValueId)>>,
+    in_flight: ChunkedMap<(ProcessId, TopicPartition), VecDeque<(u64, ValueId)>>,
     last_copy: Instant,
     pauses: Vec<(Instant, Instant)>,
     /// Number of records that retention deleted before they were copied.
     overtaken: u64,
     checkpoints: Checkpoints,
-    samples: BTreeMap<Side, Episodes>,
+    samples: ChunkedMap<Side, Episodes>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -96,11 +98,11 @@ impl Flow {
             usual_lag: isolation + fetch_wait + batching::linger(&mirror.config.producer),
             partitions: partitions.iter().map(|id| (*id, Mirrored { worker, ..Mirrored::default() })).collect(),
             sources: copies.into_iter().zip(partitions).collect(),
-            in_flight: BTreeMap::new(),
+            in_flight: ChunkedMap::new(),
             last_copy: Instant::ZERO,
             pauses: Vec::new(),
             overtaken: 0,
-            samples: BTreeMap::new(),
+            samples: ChunkedMap::new(),
             checkpoints: Checkpoints::new(scenario, mirror),
         }
     }
@@ -223,7 +225,7 @@ impl Flow {
     }
 
     /// Returns the faults behind the flow's longest stall.
-    pub(super) fn stalled_by(&self) -> BTreeSet<FaultId> {
+    pub(super) fn stalled_by(&self) -> ChunkedSet<FaultId> {
         let longest = self.samples.values().flat_map(Episodes::iter).max_by_key(|samples| samples.duration());
         longest
             .into_iter()
@@ -276,7 +278,7 @@ impl Flow {
             has_started: self.started.is_some(),
             stalls: episodes().map(stall).chain(self.checkpoints.stalls(self.source, self.target, now)).collect(),
             late: episodes().map(|(_, episode)| (episode.from, episode.until)).collect(),
-            groups: self.checkpoints.results(),
+            groups: self.checkpoints.results().into_iter().collect(),
             pauses: self.pauses,
             workers: self.workers,
             unmirrored,

@@ -3,11 +3,11 @@
 //! A client has exited once it has closed all its connections, including one that worked. Connections behind a network
 //! partition prove nothing, because a running client closes them too, after a timeout.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::application::{Action, Applications, ClientInput, Socket};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::journal::Cursor;
 use faultline_types::observation::{Observation, Observed};
@@ -89,16 +89,16 @@ pub(super) struct Visit {
 #[derive(Clone, Debug, Default)]
 struct Client {
     /// The broker of each open connection.
-    open: BTreeMap<Socket, ProcessId>,
+    open: ChunkedMap<Socket, ProcessId>,
     /// The last time that it closed a working connection.
     closed: Option<Instant>,
     visits: Vec<Visit>,
     /// The latest period in which each broker was out of reach and another one was not.
-    outages: BTreeMap<ProcessId, (Instant, Instant)>,
+    outages: ChunkedMap<ProcessId, (Instant, Instant)>,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Connections(BTreeMap<ProcessId, Client>);
+pub(super) struct Connections(ChunkedMap<ProcessId, Client>);
 
 impl Connections {
     pub(super) fn new(journal: &Journal) -> Self {

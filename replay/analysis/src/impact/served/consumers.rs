@@ -1,8 +1,9 @@
 //! Findings about real consumers, and the lag of their groups.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::TopicPartition;
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::time::{Instant, Span};
@@ -62,7 +63,7 @@ impl Log {
 
 impl Served {
     pub(super) fn review_consumers(&self, losses: &Losses, state: &State, review: &mut Review) {
-        let read: BTreeSet<_> = self.readers.all.values().flat_map(|it| it.positions.keys().copied()).collect();
+        let read: ChunkedSet<_> = self.readers.all.values().flat_map(|it| it.positions.keys().copied()).collect();
         let logs = read.into_iter().map(|partition| (partition, Log::of(partition, &self.readers, losses))).collect();
         let stalls: Vec<WriteStall> = self.write_stalls().into_iter().map(|(stall, _)| stall).collect();
         for (reader, progress) in &self.readers.all {
@@ -100,7 +101,7 @@ struct Lag<'a> {
 struct Subject<'a> {
     served: &'a Served,
     state: &'a State,
-    logs: &'a BTreeMap<TopicPartition, Log>,
+    logs: &'a ChunkedMap<TopicPartition, Log>,
     write_stalls: &'a [WriteStall],
     reader: &'a Reader,
     progress: &'a Progress,

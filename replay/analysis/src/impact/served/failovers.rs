@@ -1,8 +1,7 @@
 //! Applications that continue in another cluster. The cluster that they left sees only that they fell silent.
 
-use std::collections::BTreeMap;
-
 use faultline_scenario::applications::unqualified;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, Group, ProcessId, Topic};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -17,11 +16,11 @@ type Writer = (String, String);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::impact) struct Failovers {
-    own: BTreeMap<(ProcessId, Topic), Writer>,
+    own: ChunkedMap<(ProcessId, Topic), Writer>,
     /// For the other clusters: the latest acknowledgement, and the first of each period of writing.
-    elsewhere: BTreeMap<Writer, (Instant, Vec<Instant>)>,
+    elsewhere: ChunkedMap<Writer, (Instant, Vec<Instant>)>,
     /// Each group's first assignment in another cluster.
-    groups: BTreeMap<Group, (Instant, ClusterId)>,
+    groups: ChunkedMap<Group, (Instant, ClusterId)>,
 }
 
 impl Failovers {

@@ -16,9 +16,8 @@ mod review;
 mod stalls;
 mod writes;
 
-use std::collections::BTreeMap;
-
 use faultline_types::application::ClientInput;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
 use faultline_types::kafka::transaction::events::{StateCause, TxnEvent};
 use faultline_types::observation::{Observation, Observed};
@@ -51,11 +50,11 @@ pub(super) struct Served {
     readers: Readers,
     pub(super) failovers: Failovers,
     /// The clients whose hosts have no power, and since when.
-    down: BTreeMap<ProcessId, Instant>,
+    down: ChunkedMap<ProcessId, Instant>,
     /// A broker that each producer could not reach at the last sample.
-    unreachable: BTreeMap<ProcessId, ProcessId>,
+    unreachable: ChunkedMap<ProcessId, ProcessId>,
     /// The last time that each client got an error that failed its transaction.
-    refused: BTreeMap<ProcessId, Instant>,
+    refused: ChunkedMap<ProcessId, Instant>,
 }
 
 /// A cluster at the moment of a sample.
@@ -79,9 +78,9 @@ impl Served {
             writes: Writes::new(&journal),
             readers: Readers::default(),
             failovers: Failovers::default(),
-            down: BTreeMap::new(),
-            unreachable: BTreeMap::new(),
-            refused: BTreeMap::new(),
+            down: ChunkedMap::new(),
+            unreachable: ChunkedMap::new(),
+            refused: ChunkedMap::new(),
             journal,
         })
     }

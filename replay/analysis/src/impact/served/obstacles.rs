@@ -1,7 +1,6 @@
 //! The conditions that keep a real consumer from reading, and the read stalls in which it sends no fetch.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
@@ -25,7 +24,7 @@ pub(super) struct Obstacles {
     /// The time by which a client with default settings has noticed the end of all obstacles.
     pub(super) resumes_by: Instant,
     /// The waits for records during an obstacle, by partition and offset.
-    waits: BTreeMap<(TopicPartition, u64), Wait>,
+    waits: ChunkedMap<(TopicPartition, u64), Wait>,
 }
 
 #[derive(Clone, Debug)]

@@ -1,7 +1,7 @@
 //! Findings about real producers.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, Topic, ValueId};
 use faultline_types::time::{Instant, Span};
 
@@ -26,7 +26,7 @@ const SOURCE_TASK: &str = "connector-producer-";
 impl Served {
     pub(super) fn producer_findings(&self, losses: &Losses, state: &State) -> Vec<Finding> {
         let mut findings = Vec::new();
-        let writers: BTreeSet<_> = self.writes.flows.keys().map(|(client, it)| (*client, it.topic)).collect();
+        let writers: ChunkedSet<_> = self.writes.flows.keys().map(|(client, it)| (*client, it.topic)).collect();
         for (client, topic) in writers.into_iter().filter(|(_, it)| !state.operations.metadata.is_deleted(*it)) {
             let sends = Cadence::merged(self.writes.of(client, topic).map(|flow| &flow.sends), Instant::ZERO, self.end);
             let writer = Writer { served: self, state, client, topic, sends };
@@ -55,7 +55,7 @@ impl Served {
     }
 
     fn interruptions(&self, state: &State) -> impl Iterator<Item = Finding> {
-        let mut counts: BTreeMap<ProcessId, (Instant, u64)> = BTreeMap::new();
+        let mut counts: ChunkedMap<ProcessId, (Instant, u64)> = ChunkedMap::new();
         for (_, ((client, _), sent)) in self.writes.unacknowledged.iter().filter(|(it, _)| self.is_interrupted(**it)) {
             counts.entry(*client).or_insert((*sent, 0)).1 += 1;
         }
@@ -71,13 +71,13 @@ impl Served {
 
     fn duplicates(&self, losses: &Losses, state: &State) -> Option<Finding> {
         let copies: Vec<ValueId> = losses.duplicated().collect();
-        let values: BTreeSet<_> = copies.iter().collect();
+        let values: ChunkedSet<_> = copies.iter().collect();
         values.first()?;
-        let partitions: BTreeSet<_> = self.writes.flows.keys().map(|(_, partition)| *partition).collect();
+        let partitions: ChunkedSet<_> = self.writes.flows.keys().map(|(_, partition)| *partition).collect();
         let acknowledged = partitions.into_iter().flat_map(|it| losses.acknowledged_in(it));
         let acknowledged = acknowledged.filter(|it| values.contains(&it.value)).map(|it| (it.producer, it.at));
         let others = values.iter().filter_map(|it| self.writes.unacknowledged.get(it)).map(|(key, at)| (key.0, *at));
-        let (clients, times): (BTreeSet<_>, BTreeSet<_>) = acknowledged.chain(others).unzip();
+        let (clients, times): (ChunkedSet<_>, ChunkedSet<_>) = acknowledged.chain(others).unzip();
         let who = Vec::from_iter(clients.iter().map(|it| state.name(*it))).join(", ");
         let records = copies.len() as u64;
         let text = format!("{} written", many(records, "duplicate"));

@@ -1,8 +1,9 @@
 //! Collects the progress of real groups, and of consumers without one. [`super::consumers`] evaluates it.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{Group, MemberId, ProcessId, ProducerId, Topic, TopicPartition};
 use faultline_types::kafka::group::messages::{CoordinatorRecord, GroupRequest};
 use faultline_types::kafka::protocol::{ErrorCode, OffsetSpec, RecordBatch, Request};
@@ -24,25 +25,25 @@ const RESOLUTION: Span = Span::from_ms(200);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Readers {
     /// Every client that fetches has an entry of its own, in addition to those of its groups.
-    pub(super) all: BTreeMap<Reader, Progress>,
+    pub(super) all: ChunkedMap<Reader, Progress>,
     /// The groups for which a client reads a partition now. A Fetch request does not name its group.
-    pub(super) owners: BTreeMap<(ProcessId, TopicPartition), BTreeSet<Group>>,
+    pub(super) owners: ChunkedMap<(ProcessId, TopicPartition), ChunkedSet<Group>>,
     /// The offset lookups that no fetch has followed yet, each with the lowest offset that it can have returned.
-    lookups: BTreeMap<(ProcessId, TopicPartition), (OffsetSpec, u64)>,
+    lookups: ChunkedMap<(ProcessId, TopicPartition), (OffsetSpec, u64)>,
     /// The offsets of open transactions, by their partition of `__consumer_offsets`.
-    pending: BTreeMap<(TopicPartition, ProducerId), Vec<Arc<RecordBatch>>>,
+    pending: ChunkedMap<(TopicPartition, ProducerId), Vec<Arc<RecordBatch>>>,
     /// The high watermarks of each partition in ascending order, each with the time at which it was reached.
-    pub(super) high_watermarks: BTreeMap<TopicPartition, Vec<(u64, Instant)>>,
+    pub(super) high_watermarks: ChunkedMap<TopicPartition, Vec<(u64, Instant)>>,
     /// The times of the assignments in groups that had already received records.
     rebalances: Vec<Instant>,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Progress {
-    pub(super) positions: BTreeMap<TopicPartition, Position>,
+    pub(super) positions: ChunkedMap<TopicPartition, Position>,
     /// The clients that joined the group or committed for it.
-    pub(super) clients: BTreeSet<ProcessId>,
-    pub(super) members: BTreeMap<MemberId, Member>,
+    pub(super) clients: ChunkedSet<ProcessId>,
+    pub(super) members: ChunkedMap<MemberId, Member>,
     /// The time of the first request that named the group.
     pub(super) began: Option<Instant>,
     /// The time of the last fetch, heartbeat, join or commit.

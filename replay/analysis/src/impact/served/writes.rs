@@ -1,8 +1,8 @@
 //! Collects the evidence about each real producer and partition. [`super::stalls`] and [`super::producers`] evaluate it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_types::application::Backlog;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::protocol::Request;
 use faultline_types::kafka::transaction::messages::TxnRequest;
@@ -22,13 +22,13 @@ pub(super) type Key = (ProcessId, TopicPartition);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Writes {
-    pub(super) flows: BTreeMap<Key, Flow>,
+    pub(super) flows: ChunkedMap<Key, Flow>,
     /// The times at which each client asked for a producer id, as a new producer does.
-    pub(super) initialisations: BTreeSet<(ProcessId, Instant)>,
+    pub(super) initialisations: ChunkedSet<(ProcessId, Instant)>,
     /// The last failure of each client's request for a producer id.
-    without_id: BTreeMap<ProcessId, Instant>,
+    without_id: ChunkedMap<ProcessId, Instant>,
     /// The records without an acknowledgement, each with the time of its latest attempt.
-    pub(super) unacknowledged: BTreeMap<ValueId, (Key, Instant)>,
+    pub(super) unacknowledged: ChunkedMap<ValueId, (Key, Instant)>,
 }
 
 /// The writes of one client to one partition.

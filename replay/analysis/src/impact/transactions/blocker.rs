@@ -1,8 +1,8 @@
 //! Explains why a transaction is not ending at this moment.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::protocol::ErrorCode;
@@ -47,7 +47,7 @@ pub(in crate::impact) enum Blocker {
 
 /// The blockers that were sampled during one stall, each with its number of samples.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Blockers(BTreeMap<Blocker, u64>);
+pub(super) struct Blockers(ChunkedMap<Blocker, u64>);
 
 impl Blockers {
     pub(super) fn add(&mut self, blocker: Blocker) {
@@ -70,7 +70,7 @@ pub(super) struct Situation<'a> {
     pub(super) diagnosis: &'a Diagnosis<'a>,
     pub(super) ledger: &'a Ledger,
     /// The latest error response to each producer, with its time and API.
-    pub(super) refusals: &'a BTreeMap<ProcessId, (Instant, Arc<str>, ErrorCode)>,
+    pub(super) refusals: &'a ChunkedMap<ProcessId, (Instant, Arc<str>, ErrorCode)>,
     pub(super) fatal: &'a [Fatal],
 }
 

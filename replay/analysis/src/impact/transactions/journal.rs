@@ -1,9 +1,9 @@
 //! The events of each `transactional.id` at its applications, coordinators and partition leaders.
 
-use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::{ErrorCode, RecordBatch};
@@ -56,9 +56,9 @@ pub(super) struct Entry {
 /// The events of all ids.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Journal {
-    entries: BTreeMap<TransactionalId, Vec<Entry>>,
+    entries: ChunkedMap<TransactionalId, Vec<Entry>>,
     /// The transaction that each id has open in each partition.
-    open: BTreeMap<(TransactionalId, TopicPartition), usize>,
+    open: ChunkedMap<(TransactionalId, TopicPartition), usize>,
 }
 
 impl Journal {

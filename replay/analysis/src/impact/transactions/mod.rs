@@ -10,10 +10,11 @@ mod stalls;
 mod violations;
 mod waits;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::kafka::transaction::TxnVersion;
@@ -48,9 +49,9 @@ pub(super) struct TransactionRecorder {
     stalls: Stalls,
     waits: Waits,
     fatal: Vec<Fatal>,
-    refusals: BTreeMap<ProcessId, (Instant, Arc<str>, ErrorCode)>,
+    refusals: ChunkedMap<ProcessId, (Instant, Arc<str>, ErrorCode)>,
     /// The consumers with `isolation.level=read_committed`.
-    isolated: BTreeSet<ProcessId>,
+    isolated: ChunkedSet<ProcessId>,
 }
 
 impl TransactionRecorder {
@@ -188,7 +189,7 @@ impl TransactionRecorder {
         // An error that stopped its application explains more than an earlier one of the same kind.
         let (stopping, others): (Vec<_>, Vec<_>) = fatal.iter().partition(|(error, _)| error.stopped);
         let of_failures = stopping.into_iter().chain(others).map(|(_, it)| it).chain(failed.iter().map(|(_, it)| it));
-        let mut named = BTreeSet::new();
+        let mut named = ChunkedSet::new();
         causes.extend(of_failures.filter(|cause| named.insert(cause.id)).cloned());
 
         impact.counts.push(TransactionCounts { uncommitted_records: losses.uncommitted(state.start), ..counts });
@@ -202,7 +203,7 @@ impl TransactionRecorder {
 }
 
 fn longest_of_each_kind(stalls: &[Stall]) -> impl Iterator<Item = &Stall> {
-    let mut longest: BTreeMap<CauseId, &Stall> = BTreeMap::new();
+    let mut longest: ChunkedMap<CauseId, &Stall> = ChunkedMap::new();
     for stall in stalls {
         let known = longest.entry(stall.measured.cause).or_insert(stall);
         *known = std::cmp::max_by_key(stall, *known, |it| it.measured.weight());

@@ -1,7 +1,6 @@
 //! Stalls of the last stable offset (LSO), as the partition leaders report it.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, TopicPartition};
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{Observation, Observed};
@@ -34,8 +33,8 @@ struct Hold {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stalls {
     /// The transaction that wrote each partition from an offset on.
-    writers: BTreeMap<TopicPartition, BTreeMap<u64, usize>>,
-    latest: BTreeMap<TopicPartition, Hold>,
+    writers: ChunkedMap<TopicPartition, ChunkedMap<u64, usize>>,
+    latest: ChunkedMap<TopicPartition, Hold>,
     past: Vec<(TopicPartition, Hold)>,
 }
 

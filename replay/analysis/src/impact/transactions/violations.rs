@@ -1,9 +1,8 @@
 //! Causes of violations that concern transactions.
 
-use std::collections::BTreeSet;
-
 use faultline_invariants::{Invariant, Violation};
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::transaction::workload::Mistake;
 use faultline_types::kafka::transaction::{Outcome, TransactionalId};
@@ -32,7 +31,7 @@ pub(super) struct Evidence<'a> {
     pub(super) stalls: &'a [Stall],
     pub(super) fatal: &'a [(FatalError, Cause)],
     /// The consumers with `isolation.level=read_committed`.
-    pub(super) isolated: &'a BTreeSet<ProcessId>,
+    pub(super) isolated: &'a ChunkedSet<ProcessId>,
     pub(super) ledger: &'a Ledger,
     pub(super) state: &'a State,
 }
@@ -194,7 +193,7 @@ fn consequence(violation: &Violation) -> Option<(&'static str, &'static str)> {
 
 /// Returns whether an aborted read concerns a transaction, and not just a failed send. It shows either when a
 /// `read_committed` consumer reads after an abort, or when an application aborts what was already read.
-fn exposes_abort(violation: &Violation, txns: &[Txn], isolated: &BTreeSet<ProcessId>) -> bool {
+fn exposes_abort(violation: &Violation, txns: &[Txn], isolated: &ChunkedSet<ProcessId>) -> bool {
     txns.iter().filter(|txn| txn.began <= violation.at).any(|txn| {
         let abort = txn.end.filter(|end| end.outcome == Some(Outcome::Abort));
         let is_aborted = abort.is_some() || txn.decision.is_some_and(|it| it.outcome == Outcome::Abort);

@@ -1,9 +1,8 @@
 //! Time in which applications could not complete a transaction. They send nothing while a call blocks, so no write
 //! stall shows it.
 
-use std::collections::BTreeMap;
-
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::kafka::transaction::events::{Call, TxnEvent};
 use faultline_types::observation::{Observation, Observed};
@@ -21,15 +20,15 @@ use crate::timeline::about;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waits {
     /// The moment from which each application waits. It is in the future until the transaction is due to end.
-    open: BTreeMap<ProcessId, (Instant, Blockers)>,
+    open: ChunkedMap<ProcessId, (Instant, Blockers)>,
     past: Vec<(ProcessId, Instant, Instant, Blockers)>,
     /// Applications that have stopped permanently, and when.
-    stopped: BTreeMap<ProcessId, Instant>,
+    stopped: ChunkedMap<ProcessId, Instant>,
     /// The end of each application's last pause, which is reported as downtime instead.
-    resumed: BTreeMap<ProcessId, Instant>,
+    resumed: ChunkedMap<ProcessId, Instant>,
     /// The samples since the last call of each application that is not known to wait. A script's call shows its
     /// duration only when it returns.
-    recent: BTreeMap<ProcessId, Vec<(Instant, Blocker)>>,
+    recent: ChunkedMap<ProcessId, Vec<(Instant, Blocker)>>,
     unsent: u64,
     has_ended: bool,
 }
@@ -136,7 +135,7 @@ impl Waits {
     ) -> (Vec<TransactionWait>, Vec<Cause>, u64) {
         self.close_all(now, state);
         self.past.sort_by_key(|(_, from, ..)| *from);
-        let mut causes: BTreeMap<CauseId, Cause> = BTreeMap::new();
+        let mut causes: ChunkedMap<CauseId, Cause> = ChunkedMap::new();
         for (who, from, until, blockers) in &self.past {
             let duration = *until - *from;
             let is_longest = |id| causes.get(&id).is_none_or(|known| known.duration < duration);

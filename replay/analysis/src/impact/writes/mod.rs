@@ -2,9 +2,11 @@
 
 mod real;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use faultline_scenario::Scenario;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -20,15 +22,15 @@ pub(crate) struct Writes {
     waits: ByClient<ProcessId, Wait>,
     stalls: Vec<WriteStall>,
     /// Producers that are blocked in `send()`, and so can write to none of their partitions.
-    blocked: BTreeSet<ProcessId>,
+    blocked: ChunkedSet<ProcessId>,
     /// Producers that write only what they have read. After a failed send they may have nothing more for a partition.
-    transforms: BTreeSet<ProcessId>,
+    transforms: ChunkedSet<ProcessId>,
     /// Whether the workload has ended.
     stopped: bool,
     /// Set if the producers are real.
     real: Option<RealProducers>,
     /// Each modelled producer's `linger.ms`.
-    lingers: BTreeMap<ProcessId, Span>,
+    lingers: ChunkedMap<ProcessId, Span>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -147,7 +149,7 @@ impl Writes {
 
     /// Number of partitions that were written to.
     pub(crate) fn partitions(&self) -> usize {
-        self.waits.iter().map(|((_, partition), _)| partition).collect::<BTreeSet<_>>().len()
+        self.waits.iter().map(|((_, partition), _)| partition).collect::<ChunkedSet<_>>().len()
     }
 
     /// Returns all stalls of a run that ends at `now`, sorted by start time. Their causes are not filled in.
@@ -187,12 +189,12 @@ pub struct Stalled {
 
 /// Summarises stalls per producer. Both the verdict and the timeline use this summary.
 pub fn by_producer(stalls: &[WriteStall]) -> BTreeMap<ProcessId, Stalled> {
-    let mut own: BTreeMap<ProcessId, Vec<&WriteStall>> = BTreeMap::new();
+    let mut own: ChunkedMap<ProcessId, Vec<&WriteStall>> = ChunkedMap::new();
     stalls.iter().for_each(|stall| own.entry(stall.producer).or_default().push(stall));
     let summarise = |(producer, mut stalls): (ProcessId, Vec<&WriteStall>)| {
         let longest = stalls.iter().map(|stall| stall.duration()).max()?;
         stalls.retain(|stall| stall.duration() * 2 >= longest);
-        let partitions = stalls.iter().map(|stall| stall.partition).collect::<BTreeSet<_>>().len();
+        let partitions = stalls.iter().map(|stall| stall.partition).collect::<ChunkedSet<_>>().len();
         Some((producer, Stalled { from: stalls.iter().map(|stall| stall.from).min()?, partitions, longest }))
     };
     own.into_iter().filter_map(summarise).collect()

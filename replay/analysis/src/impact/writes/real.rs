@@ -4,8 +4,7 @@
 //! while a fault is active or the producer still tries. A session has more evidence, which
 //! [`served`](crate::impact::served) uses instead.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
@@ -18,8 +17,8 @@ type Key = (ProcessId, TopicPartition);
 #[derive(Clone, Debug, Default)]
 pub(super) struct RealProducers {
     /// The time of each client's latest failed Produce request.
-    last_failure: BTreeMap<ProcessId, Instant>,
-    partitions: BTreeMap<Key, Progress>,
+    last_failure: ChunkedMap<ProcessId, Instant>,
+    partitions: ChunkedMap<Key, Progress>,
     /// The newest record of any producer.
     newest: ValueId,
     active_faults: u32,

@@ -1,10 +1,10 @@
 //! The history of one metric that guests report, and its statistics over a window.
 
-use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use faultline_scenario::guest::Statistic;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::shared_log::SharedLog;
 use faultline_types::time::{Instant, Span};
@@ -57,8 +57,8 @@ pub struct Series {
     /// Whether an operation has failed since `waiting_since`.
     is_failing: bool,
     /// Unfinished operations by id, so the oldest comes first.
-    pending: BTreeMap<u64, (ProcessId, Instant)>,
-    shares: BTreeMap<ProcessId, u64>,
+    pending: ChunkedMap<u64, (ProcessId, Instant)>,
+    shares: ChunkedMap<ProcessId, u64>,
 }
 
 impl Series {

@@ -1,9 +1,9 @@
 //! A group's offsets: fetched after an assignment, and committed automatically or after processing
 //! (`ConsumerCoordinator`).
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::TopicPartition;
 use faultline_types::kafka::group::config::Rebalancing;
@@ -64,7 +64,7 @@ impl KafkaConsumer {
             generation: member.generation.unwrap_or(-1),
             offsets: positions.iter().map(|(id, position)| (*id, position.map(|p| p.offset))).collect(),
         });
-        let positions: BTreeMap<_, _> = positions.iter().copied().collect();
+        let positions: ChunkedMap<_, _> = positions.iter().copied().collect();
         let validates = self.validates_positions();
         for id in member.assigned.iter() {
             let Some(index) = self.network.metadata.index(*id) else { continue };

@@ -2,9 +2,9 @@
 //! which the owner revokes it.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{MemberId, TopicPartition};
 
@@ -32,7 +32,7 @@ pub(super) fn assign(
         (*id, Subscription { owned: owned.into(), ..subscription.clone() })
     };
     let target = assignor::assign(Strategy::Sticky, &members.iter().map(valid).collect::<Vec<_>>(), partitions);
-    let mut shares: BTreeMap<_, _> = members.iter().map(|(id, _)| (*id, Vec::new())).collect();
+    let mut shares: ChunkedMap<_, _> = members.iter().map(|(id, _)| (*id, Vec::new())).collect();
     for (id, share) in target.iter() {
         for partition in share.iter() {
             let owners = match claimants.get(partition) {
@@ -48,9 +48,9 @@ pub(super) fn assign(
 
 /// Returns the members that claim each partition in the highest generation (`allSubscriptionsEqual`). An eager member
 /// sends no generation: it has revoked its partitions.
-fn claimants(members: &[(MemberId, Subscription)], defects: Defects) -> BTreeMap<TopicPartition, Vec<MemberId>> {
+fn claimants(members: &[(MemberId, Subscription)], defects: Defects) -> ChunkedMap<TopicPartition, Vec<MemberId>> {
     let newest = members.iter().filter_map(|(_, subscription)| subscription.generation.0).max();
-    let mut claims: BTreeMap<TopicPartition, (i32, Vec<MemberId>)> = BTreeMap::new();
+    let mut claims: ChunkedMap<TopicPartition, (i32, Vec<MemberId>)> = ChunkedMap::new();
     for (id, subscription) in members {
         let generation = match subscription.generation.0 {
             None => continue,

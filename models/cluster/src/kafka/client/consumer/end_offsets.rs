@@ -1,7 +1,6 @@
 //! Periodic `KafkaConsumer.endOffsets` queries, as lag monitors make them.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::BrokerId;
 use faultline_types::observation::Observation;
 
@@ -14,7 +13,7 @@ use crate::messages::Ctx;
 impl KafkaConsumer {
     /// Requests end offsets from every leader with a ready connection. Other leaders are skipped until the next call.
     pub fn ask_end_offsets(&mut self, ctx: &mut Ctx<'_>) {
-        let mut queries: BTreeMap<BrokerId, Vec<OffsetQuery>> = BTreeMap::new();
+        let mut queries: ChunkedMap<BrokerId, Vec<OffsetQuery>> = ChunkedMap::new();
         for index in 0..self.spec.partitions.len() as u32 {
             let Some(leader) = self.network.metadata.leader(index) else { continue };
             queries.entry(leader).or_default().push(OffsetQuery {

@@ -2,9 +2,9 @@
 //! its own metadata, and only the leader starts a rebalance when they change. A group therefore finds added partitions
 //! up to the leader's `metadata.max.age.ms` late.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Topic, TopicPartition};
 
@@ -72,11 +72,11 @@ impl Member {
 /// Returns the topics that any member subscribes to, sorted.
 fn topics_of(joined: &Joined) -> Arc<[Topic]> {
     let all = joined.members.iter().flat_map(|(_, subscription)| subscription.topics.iter().copied());
-    all.collect::<BTreeSet<_>>().into_iter().collect()
+    all.collect::<ChunkedSet<_>>().into_iter().collect()
 }
 
 /// Returns the partitions of `topics` in the current snapshot, sorted.
 fn partitions_of(metadata: &Metadata, topics: &[Topic]) -> Arc<[TopicPartition]> {
     let all = topics.iter().flat_map(|topic| metadata.partitions_of(*topic)).map(|index| metadata.partition(index));
-    all.collect::<BTreeSet<_>>().into_iter().collect()
+    all.collect::<ChunkedSet<_>>().into_iter().collect()
 }

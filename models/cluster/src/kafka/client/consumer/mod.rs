@@ -24,7 +24,6 @@ mod transform;
 mod unreachable;
 mod waits;
 
-use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::sync::Arc;
 
@@ -47,6 +46,7 @@ use crate::kafka::config::ConsumerConfig;
 use crate::kafka::group::messages::Position;
 use crate::kafka::protocol::{ErrorCode, FetchedPartition, OffsetSpec, Response};
 use crate::messages::{Ctx, In, Timer};
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Group, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::cleanup::messages::{FetchDetails, split_details};
@@ -88,13 +88,13 @@ pub struct KafkaConsumer {
     network: Network,
     partitions: Vec<PartitionState>,
     brokers: SortedMap<BrokerId, Broker>,
-    leaderless: BTreeSet<u32>,
-    waiting: BTreeSet<(Instant, u32)>,
+    leaderless: ChunkedSet<u32>,
+    waiting: ChunkedSet<(Instant, u32)>,
     /// Expiry times of preferred read replicas.
-    preferences: BTreeSet<(Instant, u32)>,
+    preferences: ChunkedSet<(Instant, u32)>,
     retry: Alarm,
     /// End offset queries in flight.
-    end_offset_queries: BTreeSet<(BrokerId, u32)>,
+    end_offset_queries: ChunkedSet<(BrokerId, u32)>,
     /// Group membership state, if in a group.
     member: Option<Box<Member>>,
     started: bool,
@@ -123,11 +123,11 @@ impl KafkaConsumer {
             network: new_network(&spec),
             partitions: vec![state; spec.partitions.len()],
             brokers: SortedMap::default(),
-            leaderless: BTreeSet::new(),
-            waiting: BTreeSet::new(),
-            preferences: BTreeSet::new(),
+            leaderless: ChunkedSet::new(),
+            waiting: ChunkedSet::new(),
+            preferences: ChunkedSet::new(),
             retry: Alarm::new(spec.number, Wake::Ready),
-            end_offset_queries: BTreeSet::new(),
+            end_offset_queries: ChunkedSet::new(),
             member,
             started: false,
             revoking: false,

@@ -1,8 +1,7 @@
 //! `FetchSessionHandler` and the requests to one broker: an incremental fetch session (KIP-227), offset lookups and
 //! offset validations.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::fingerprint::IfSet;
 use faultline_types::sorted_set::SortedSet;
 use faultline_types::time::Span;
@@ -17,8 +16,8 @@ use crate::kafka::protocol::{
 /// Partitions queued for one kind of request, and those in the request in flight.
 #[derive(Clone, Debug, Default, Hash)]
 struct Queries {
-    pending: BTreeSet<u32>,
-    asked: BTreeSet<u32>,
+    pending: ChunkedSet<u32>,
+    asked: ChunkedSet<u32>,
     correlation: Option<u32>,
 }
 
@@ -32,9 +31,9 @@ impl Queries {
         self.asked.remove(&index);
     }
 
-    fn answered(&mut self, correlation: u32) -> BTreeSet<u32> {
+    fn answered(&mut self, correlation: u32) -> ChunkedSet<u32> {
         if self.correlation != Some(correlation) {
-            return BTreeSet::new();
+            return ChunkedSet::new();
         }
         self.correlation = None;
         std::mem::take(&mut self.asked)
@@ -222,12 +221,12 @@ impl Broker {
     }
 
     /// Returns the partitions of this lookup request that still need the result.
-    pub(super) fn on_looked_up(&mut self, correlation: u32) -> BTreeSet<u32> {
+    pub(super) fn on_looked_up(&mut self, correlation: u32) -> ChunkedSet<u32> {
         self.look_up.answered(correlation)
     }
 
     /// Returns the partitions of this validation request that still need the result.
-    pub(super) fn on_validated(&mut self, correlation: u32) -> BTreeSet<u32> {
+    pub(super) fn on_validated(&mut self, correlation: u32) -> ChunkedSet<u32> {
         self.validate.answered(correlation)
     }
 

@@ -3,9 +3,10 @@
 //! The Java sender thread scans every partition in every iteration. The model re-evaluates a partition only when
 //! something about it changes, and keeps it in exactly one [`Place`] until then.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ValueId};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::sorted_set::SortedSet;
@@ -49,11 +50,11 @@ pub(super) struct Accumulator {
     /// The partitions, by index.
     pub(super) partitions: Vec<PartitionState>,
     places: Vec<Place>,
-    ready: BTreeMap<BrokerId, ReadyQueue>,
+    ready: ChunkedMap<BrokerId, ReadyQueue>,
     /// Brokers whose ready queue is not empty.
     ready_brokers: SortedSet<BrokerId>,
-    waiting: BTreeSet<(Instant, u32)>,
-    leaderless: BTreeSet<u32>,
+    waiting: ChunkedSet<(Instant, u32)>,
+    leaderless: ChunkedSet<u32>,
     batch_size: u32,
     free_memory: u64,
     next_serial: u64,
@@ -64,10 +65,10 @@ impl Accumulator {
         Self {
             partitions: vec![PartitionState::default(); partitions],
             places: vec![Place::Idle; partitions],
-            ready: BTreeMap::new(),
+            ready: ChunkedMap::new(),
             ready_brokers: SortedSet::default(),
-            waiting: BTreeSet::new(),
-            leaderless: BTreeSet::new(),
+            waiting: ChunkedSet::new(),
+            leaderless: ChunkedSet::new(),
             batch_size: config.batch_size,
             // Only the Java client reserves memory by the batch.
             free_memory: if config.client == ClientProfile::Java { config.buffer_memory } else { u64::MAX },

@@ -4,10 +4,10 @@
 //! one, the turn selects only the topic. `send()` blocks on a deleted topic for `max.block.ms`. After that timeout the
 //! application skips the topic until the metadata lists it again.
 
-use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defects;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{Topic, TopicPartition, ValueId};
@@ -69,7 +69,7 @@ pub struct Producer {
     /// The partitioner, if records have no keys.
     partitioning: Option<Partitioning>,
     /// Topics on which `send()` has timed out because they do not exist.
-    skipped: BTreeSet<Topic>,
+    skipped: ChunkedSet<Topic>,
     next_partition: u32,
     /// Counter for the next value. It survives a crash, so that no value is used twice.
     next_value: u64,
@@ -92,7 +92,7 @@ impl Producer {
             defects: spec.defects,
         };
         let client = KafkaProducer::new(client, spec.creates_topics);
-        let skipped = BTreeSet::new();
+        let skipped = ChunkedSet::new();
         Self { client, txn: None, partitioning: None, skipped, next_partition: 0, next_value: 0, stopped: false, spec }
     }
 

@@ -2,8 +2,8 @@
 //!
 //! Not modelled: `partitioner.availability.timeout.ms`, and turning off `partitioner.adaptive.partitioning.enable`.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::Topic;
 use faultline_types::random::Random;
 
@@ -37,7 +37,7 @@ impl Partitioner {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Partitioning {
     rule: Partitioner,
-    topics: BTreeMap<Topic, Sticky>,
+    topics: ChunkedMap<Topic, Sticky>,
 }
 
 /// The partition that a topic's records currently go to (`StickyPartitionInfo`).
@@ -47,12 +47,12 @@ struct Sticky {
     /// Bytes appended since the last switch.
     produced: u64,
     /// Partitions that have had a batch. Queue sizes count only once all have.
-    used: BTreeSet<u32>,
+    used: ChunkedSet<u32>,
 }
 
 impl Partitioning {
     pub(super) const fn new(rule: Partitioner) -> Self {
-        Self { rule, topics: BTreeMap::new() }
+        Self { rule, topics: ChunkedMap::new() }
     }
 
     /// Returns the state of a new process with the same partitioner.

@@ -3,9 +3,9 @@
 //! One request is in flight at a time, and no batch is sent while one is due. A request is repeated without limit;
 //! `max.block.ms` ends only the application's call, which it then repeats.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::fingerprint::IfSet;
 use faultline_types::id::BrokerId;
@@ -61,11 +61,11 @@ pub(super) struct Transactional {
     abortable: Option<ErrorCode>,
     fatal: Option<ErrorCode>,
     /// Indexes of the transaction's partitions that the coordinator has, or that a leader will add.
-    added: BTreeSet<u32>,
+    added: ChunkedSet<u32>,
     /// Indexes of the partitions that must still be added.
-    unadded: BTreeSet<u32>,
+    unadded: ChunkedSet<u32>,
     /// The partitions of the AddPartitionsToTxn request that is in flight or being retried.
-    adding: BTreeSet<u32>,
+    adding: ChunkedSet<u32>,
     /// The offsets to commit, and whether the group's partition is part of the transaction.
     offsets: Option<(OffsetCommit, bool)>,
     /// Whether the coordinator may know of the transaction. An empty one sends no EndTxn.
@@ -91,9 +91,9 @@ impl Transactional {
             returned: None,
             abortable: None,
             fatal: None,
-            added: BTreeSet::new(),
-            unadded: BTreeSet::new(),
-            adding: BTreeSet::new(),
+            added: ChunkedSet::new(),
+            unadded: ChunkedSet::new(),
+            adding: ChunkedSet::new(),
             offsets: None,
             is_started: false,
             was_commit_sent: false,

@@ -1,7 +1,6 @@
 //! The idempotence part of `TransactionManager`: producer id, epoch and sequence numbers.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ProducerId;
 
 use super::batch::{PartitionState, ProducerBatch, ProducerIdAndEpoch, advance};
@@ -35,8 +34,8 @@ pub(super) struct TransactionManager {
     /// State of the InitProducerId request.
     pub(super) init: InitProducerId,
     bump_required: bool,
-    rewrite: BTreeSet<u32>,
-    unresolved: BTreeSet<u32>,
+    rewrite: ChunkedSet<u32>,
+    unresolved: ChunkedSet<u32>,
 }
 
 impl TransactionManager {
@@ -47,8 +46,8 @@ impl TransactionManager {
             identity: None,
             init: if enabled { InitProducerId::Needed } else { InitProducerId::Done },
             bump_required: false,
-            rewrite: BTreeSet::new(),
-            unresolved: BTreeSet::new(),
+            rewrite: ChunkedSet::new(),
+            unresolved: ChunkedSet::new(),
         }
     }
 

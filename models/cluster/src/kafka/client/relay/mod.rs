@@ -4,9 +4,10 @@
 mod transactions;
 mod wire;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use faultline_types::application::{ClientInput, ClientOutput, Socket};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, ConnId, TopicPartition};
 use faultline_types::kafka::cleanup::messages::without_keys;
 use faultline_types::process::CloseReason;
@@ -23,8 +24,8 @@ use crate::messages::{Ctx, In, Message};
 #[derive(Clone, Debug, Hash)]
 pub struct Relay {
     brokers: Addresses,
-    sockets: BTreeMap<Socket, ConnId>,
-    connections: BTreeMap<ConnId, Connection>,
+    sockets: ChunkedMap<Socket, ConnId>,
+    connections: ChunkedMap<ConnId, Connection>,
     /// The input for the next timer; `None` ends the session.
     input: Option<ClientInput>,
     /// Events for the gateway; `None` in a replay, where there is none.
@@ -46,8 +47,8 @@ struct Connection {
 impl Relay {
     /// Creates a relay without connections. It collects events for [`Relay::take_output`] only if `is_live`.
     pub fn new(brokers: Addresses, is_live: bool) -> Self {
-        let sockets = BTreeMap::new();
-        let connections = BTreeMap::new();
+        let sockets = ChunkedMap::new();
+        let connections = ChunkedMap::new();
         Self { brokers, sockets, connections, input: None, output: is_live.then(Vec::new), wire: Wire::default() }
     }
 

@@ -4,8 +4,7 @@
 //! another producer sends, the open transaction is therefore reported as ended with an unknown outcome, and its
 //! remaining sends as a new transaction. The checkers then know less, and nothing that is false.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::kafka::transaction::messages::{TxnRequest, TxnResponse, TxnSender};
 use faultline_types::kafka::transaction::{Outcome, ProducerEpoch, TransactionalId};
@@ -16,7 +15,7 @@ use crate::messages::Ctx;
 /// The open transactions of one client.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Transactions {
-    open: BTreeMap<Key, Open>,
+    open: ChunkedMap<Key, Open>,
     /// The transaction that the checkers take to be open.
     reported: Option<Key>,
 }

@@ -3,9 +3,10 @@
 //! A record counts as sent when it first appears in a Produce request. The gateway gives a retried record the id that
 //! it had before, and new records increasing ids.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, TopicPartition, ValueId};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::cleanup::messages::FetchDetails;
@@ -37,9 +38,9 @@ const ROUTINE: [ErrorCode; 3] =
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Wire {
     newest: Option<ValueId>,
-    unacknowledged: BTreeMap<ValueId, Pending>,
+    unacknowledged: ChunkedMap<ValueId, Pending>,
     /// The partitions to which retried records were sent. KafkaJS partitions a record anew for each attempt.
-    retried: BTreeSet<(ValueId, TopicPartition)>,
+    retried: ChunkedSet<(ValueId, TopicPartition)>,
     transactions: Transactions,
     /// The isolation level that was reported last.
     isolation: IsolationLevel,
@@ -216,7 +217,7 @@ fn on_fetched(
     response: &FetchResponse,
     details: &FetchDetails,
 ) {
-    let positions: BTreeMap<_, _> = positions(request).collect();
+    let positions: ChunkedMap<_, _> = positions(request).collect();
     let mut outcomes = Vec::new();
     for fetched in &response.partitions {
         let (partition, Some(&position)) = (fetched.partition, positions.get(&fetched.partition)) else { continue };
@@ -275,8 +276,8 @@ fn offsets(commit: &OffsetCommit) -> Arc<[(TopicPartition, u64)]> {
 }
 
 /// Returns the distinct error codes of a response. Those in metadata describe the cluster, not the request.
-fn errors(response: &Response) -> BTreeSet<ErrorCode> {
-    let mut errors: BTreeSet<ErrorCode> = match response {
+fn errors(response: &Response) -> ChunkedSet<ErrorCode> {
+    let mut errors: ChunkedSet<ErrorCode> = match response {
         Response::Produce(results) => results.iter().map(|it| it.error).collect(),
         Response::Fetch(fetched) => fetched.partitions.iter().map(|it| it.error).collect(),
         Response::KeyedFetch(keyed) => keyed.response.partitions.iter().map(|it| it.error).collect(),
@@ -292,14 +293,14 @@ fn errors(response: &Response) -> BTreeSet<ErrorCode> {
         Response::Transaction(response) => response.error().into_iter().collect(),
         Response::Tool(response) => match **response {
             ToolResponse::Failed(error) => [error].into(),
-            _ => BTreeSet::new(),
+            _ => ChunkedSet::new(),
         },
         Response::Admin(response) => match &**response {
             AdminResponse::Failed(error) => [*error].into(),
             AdminResponse::Topics(results) => results.iter().map(|(_, error)| *error).collect(),
-            _ => BTreeSet::new(),
+            _ => ChunkedSet::new(),
         },
-        _ => BTreeSet::new(),
+        _ => ChunkedSet::new(),
     };
     errors.remove(&ErrorCode::None);
     errors

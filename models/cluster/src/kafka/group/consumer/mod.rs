@@ -8,9 +8,9 @@ mod heartbeat;
 mod reconcile;
 mod target;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::kafka::group::consumer::{ConsumerGroupState, ConsumerMember, MemberState};
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -31,9 +31,9 @@ pub(super) struct ConsumerGroup {
     /// Whether the last write failed, so that no response may depend on `state` before it is written again.
     is_unwritten: bool,
     /// The time at which each member's session expires.
-    sessions: BTreeMap<MemberId, Instant>,
+    sessions: ChunkedMap<MemberId, Instant>,
     /// The time by which a member must have revoked its partitions.
-    revocations: BTreeMap<MemberId, Instant>,
+    revocations: ChunkedMap<MemberId, Instant>,
     /// The earliest time of the next target assignment.
     next_assignment: Instant,
     /// The last epoch whose assignment is complete and committed.

@@ -1,8 +1,8 @@
 //! `CurrentAssignmentBuilder`: one step of a member towards its target assignment.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{MemberId, TopicPartition};
 use faultline_types::kafka::group::consumer::{ConsumerGroupState, ConsumerMember, MemberState};
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
@@ -36,7 +36,7 @@ pub(super) fn step(
         return Some(ConsumerMember { state: MemberState::UnrevokedPartitions, epoch, assigned, revoking, ..next });
     }
     let others = state.members.iter().filter(|(other, _)| **other != id).flat_map(|(_, other)| other.held());
-    let taken: BTreeSet<_> = others.chain(assigned.iter().copied()).map(|(partition, _)| partition).collect();
+    let taken: ChunkedSet<_> = others.chain(assigned.iter().copied()).map(|(partition, _)| partition).collect();
     let free = member.target.iter().filter(|partition| !taken.contains(partition));
     assigned.extend(free.map(|partition| (*partition, state.target_epoch)));
     assigned.sort_unstable();

@@ -1,8 +1,8 @@
 //! The group epoch and the target assignment (`updateSubscriptionMetadata`, `TargetAssignmentBuilder`).
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::TopicPartition;
 use faultline_types::kafka::group::config::ServerAssignor;
@@ -37,7 +37,7 @@ pub(super) fn update_target(state: &mut ConsumerGroupState, cache: &MetadataCach
     let members: Vec<_> = state.members.iter().map(|(id, member)| (*id, subscription(member))).collect();
     let strategy = if is_range { Strategy::Range } else { Strategy::Sticky };
     for (id, share) in assign(strategy, &members, &subscribed(state, cache)).iter() {
-        let sorted: BTreeSet<_> = share.iter().copied().collect();
+        let sorted: ChunkedSet<_> = share.iter().copied().collect();
         state.members.entry(*id).and_modify(|member| member.target = sorted.into_iter().collect());
     }
     state.target_epoch = state.epoch;
@@ -45,6 +45,6 @@ pub(super) fn update_target(state: &mut ConsumerGroupState, cache: &MetadataCach
 
 /// Returns the partitions of the topics that any member subscribes to, sorted.
 fn subscribed(state: &ConsumerGroupState, cache: &MetadataCache) -> Vec<TopicPartition> {
-    let topics: BTreeSet<_> = state.members.values().flat_map(|member| member.topics.iter().copied()).collect();
+    let topics: ChunkedSet<_> = state.members.values().flat_map(|member| member.topics.iter().copied()).collect();
     topics.into_iter().flat_map(|topic| cache.partitions_of(topic)).collect()
 }

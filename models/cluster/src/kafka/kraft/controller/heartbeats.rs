@@ -1,8 +1,7 @@
 //! The active controller's view of broker liveness (`BrokerHeartbeatManager`). It is kept in memory only, so a new
 //! controller starts afresh.
 
-use std::collections::BTreeMap;
-
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::BrokerId;
 use faultline_types::time::{Instant, Span};
 
@@ -35,7 +34,7 @@ struct BrokerSession {
 pub(super) struct Heartbeats {
     session_timeout: Span,
     rules: Rules,
-    brokers: BTreeMap<BrokerId, BrokerSession>,
+    brokers: ChunkedMap<BrokerId, BrokerSession>,
 }
 
 impl Heartbeats {

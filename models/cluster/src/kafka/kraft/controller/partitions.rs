@@ -1,7 +1,6 @@
 //! Leaders and ISRs (`ReplicationControlManager`).
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
@@ -93,7 +92,7 @@ impl QuorumController {
 
     /// `handleDirectoriesOffline`: replicas that are newly reported offline leave their ISRs and lose leadership.
     pub(super) fn after_log_dir_failure(&self, broker: BrokerId, offline: &[TopicPartition]) -> Vec<Record> {
-        let new: BTreeSet<_> = offline.iter().copied().filter(|id| !self.image().is_offline(broker, *id)).collect();
+        let new: ChunkedSet<_> = offline.iter().copied().filter(|id| !self.image().is_offline(broker, *id)).collect();
         if new.is_empty() {
             return Vec::new();
         }

@@ -1,9 +1,10 @@
 //! Creation and deletion of topics and partitions (`createTopics`, `createPartitions`, `deleteTopic`).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::admin::TopicDefinition;
 use faultline_types::kafka::assignment;
@@ -20,7 +21,7 @@ impl QuorumController {
     /// Creates topics given as (topic, partitions, replication factor); 0 selects the controller's default.
     pub(super) fn create_topics(&mut self, io: &mut Io<'_, '_>, origin: Origin, topics: &[(Topic, u16, u16)]) {
         let mut records = Vec::new();
-        let mut seen = BTreeSet::new();
+        let mut seen = ChunkedSet::new();
         let mut results = Vec::with_capacity(topics.len());
         for (topic, partitions, factor) in topics {
             let or = |value: u16, default: u32| if value == 0 { default as u16 } else { value };
@@ -107,7 +108,7 @@ impl QuorumController {
         if factor == 0 || usize::from(factor) > usable.len() || usable.iter().all(|(_, active)| !active) {
             return Err(ErrorCode::InvalidReplicationFactor);
         }
-        let mut racks: BTreeMap<Option<&str>, Vec<(BrokerId, bool)>> = BTreeMap::new();
+        let mut racks: ChunkedMap<Option<&str>, Vec<(BrokerId, bool)>> = ChunkedMap::new();
         for (broker, active) in usable {
             racks.entry(self.racks.get(&broker).map(|rack| rack.0.as_str())).or_default().push((broker, active));
         }

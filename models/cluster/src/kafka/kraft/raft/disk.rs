@@ -1,9 +1,9 @@
 //! A quorum node's persistent state: the log, and the `quorum-state` file with its epoch, vote and known leader. The
 //! Raft thread blocks while they are flushed.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, DiskToken};
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
@@ -50,7 +50,7 @@ pub(super) struct Disk {
     pub(super) election: Election,
     /// The election state on disk. The file is written to a temporary name, flushed and renamed.
     stored: Election,
-    under_way: BTreeMap<u64, Write>,
+    under_way: ChunkedMap<u64, Write>,
     next: u64,
 }
 

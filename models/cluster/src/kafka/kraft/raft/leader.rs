@@ -1,8 +1,9 @@
 //! The quorum leader's view of its followers, and its pending records (`LeaderState`, `BatchAccumulator`).
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
 use smallvec::SmallVec;
 
@@ -25,20 +26,20 @@ pub(super) struct LeaderState {
     pub(super) least: u64,
     voters: Voters,
     /// The last reported log end offset of each controller, including the leader.
-    ends: BTreeMap<Replica, u64>,
+    ends: ChunkedMap<Replica, u64>,
     /// Fetch progress of the other controllers, voters or not.
-    progress_by_replica: BTreeMap<Replica, FetchProgress>,
+    progress_by_replica: ChunkedMap<Replica, FetchProgress>,
     pub(super) fetchers: Fetchers,
     /// The pending voter change.
     pub(super) change: Option<Change>,
     /// Offset of the record of a pending kraft.version upgrade.
     pub(super) upgrade: Option<u64>,
     /// Voters that have not acknowledged its leadership.
-    pub(super) unacknowledged: BTreeSet<BrokerId>,
+    pub(super) unacknowledged: ChunkedSet<BrokerId>,
     /// Time of the next BeginQuorumEpoch to all voters.
     pub(super) next_begin_epoch_at: Instant,
     /// Voters that have fetched since the check-quorum deadline was last reset.
-    fetched: BTreeSet<BrokerId>,
+    fetched: ChunkedSet<BrokerId>,
     /// The check-quorum deadline, at which the leader resigns unless it is the only voter.
     deadline: Instant,
     quorum_timeout: Option<Span>,
@@ -61,13 +62,13 @@ impl LeaderState {
             least: start + 1,
             unacknowledged: voters.iter().map(|voter| voter.node).filter(|voter| *voter != me.node).collect(),
             voters,
-            ends: BTreeMap::new(),
-            progress_by_replica: BTreeMap::new(),
+            ends: ChunkedMap::new(),
+            progress_by_replica: ChunkedMap::new(),
             fetchers: Fetchers::default(),
             change: None,
             upgrade: None,
             next_begin_epoch_at: now,
-            fetched: BTreeSet::new(),
+            fetched: ChunkedSet::new(),
             deadline: quorum_timeout.map_or(Instant::MAX, |timeout| now + timeout),
             quorum_timeout,
             waiting: Vec::new(),

@@ -1,7 +1,7 @@
 //! The roles of a quorum node and their deadlines.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
 use faultline_types::time::Instant;
 
@@ -37,7 +37,7 @@ pub(super) enum Role {
     /// Led in this epoch, and will not again.
     Resigned {
         /// Voters that have not acknowledged the resignation.
-        unacknowledged: BTreeSet<BrokerId>,
+        unacknowledged: ChunkedSet<BrokerId>,
         successors: Vec<BrokerId>,
         deadline: Instant,
     },
@@ -47,7 +47,7 @@ pub(super) enum Role {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Nomination {
     /// Each voter's response, including this node's own vote.
-    votes: BTreeMap<BrokerId, bool>,
+    votes: ChunkedMap<BrokerId, bool>,
     /// Half the number of voters, rounded down; a majority is more than this.
     half: usize,
     /// The election timeout.
@@ -70,7 +70,7 @@ pub(super) enum LeaderEndpoint {
 
 impl Nomination {
     pub(super) fn new(me: BrokerId, voters: usize, attempt: u32, deadline: Instant) -> Self {
-        let votes = BTreeMap::from([(me, true)]);
+        let votes = ChunkedMap::from([(me, true)]);
         Self { votes, half: voters / 2, deadline, attempt, pause: None, leader_endpoint: LeaderEndpoint::Open }
     }
 

@@ -1,7 +1,7 @@
 //! One pass of the cleaner over a log (`Cleaner.doClean`). It is atomic and takes no time.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::cleanup::{Cleaned, Key};
@@ -79,17 +79,17 @@ impl Pass<'_> {
     }
 
     /// Returns the last offset of each key in the dirty range, without aborted records (`Cleaner.buildOffsetMap`).
-    fn offset_map(&self, first_dirty: u64) -> BTreeMap<u64, u64> {
+    fn offset_map(&self, first_dirty: u64) -> ChunkedMap<u64, u64> {
         let mut transactions = Transactions::new(self.log.aborted(first_dirty, self.end));
         let batches = self.log.content.remaining(first_dirty, self.end);
         let valid = batches.filter(|batch| !transactions.is_obsolete(*batch, self.records(*batch).next().is_none()));
-        let mut latest = BTreeMap::new();
+        let mut latest = ChunkedMap::new();
         latest.extend(valid.flat_map(|it| self.records(it)).filter_map(|it| Some((self.compaction.key(it).id()?, it))));
         latest
     }
 
     /// Returns the records to remove, and the empty batches and horizons that remain (`Cleaner.cleanInto`).
-    fn rewrite(&self, latest: &BTreeMap<u64, u64>) -> Cleaned {
+    fn rewrite(&self, latest: &ChunkedMap<u64, u64>) -> Cleaned {
         let Self { log, compaction, config, defects, wall, end } = *self;
         let retention_ns = config.log_cleaner_delete_retention_ms.saturating_mul(1_000_000);
         let new_horizon = Instant::from_ns(wall.as_ns().saturating_add(retention_ns));
@@ -139,15 +139,15 @@ impl Pass<'_> {
 struct Transactions {
     /// The aborted transactions that have not begun yet, as producer and first offset. The next one is last.
     upcoming: Vec<(ProducerId, u64)>,
-    aborted: BTreeSet<ProducerId>,
+    aborted: ChunkedSet<ProducerId>,
     /// The producers of whose open transaction the pass has read a batch, even an empty one.
-    with_batches: BTreeSet<ProducerId>,
+    with_batches: ChunkedSet<ProducerId>,
 }
 
 impl Transactions {
     fn new(mut upcoming: Vec<(ProducerId, u64)>) -> Self {
         upcoming.sort_unstable_by_key(|(_, first_offset)| std::cmp::Reverse(*first_offset));
-        Self { upcoming, aborted: BTreeSet::new(), with_batches: BTreeSet::new() }
+        Self { upcoming, aborted: ChunkedSet::new(), with_batches: ChunkedSet::new() }
     }
 
     /// Reads the next batch. Returns whether it is aborted, or is the marker of a transaction that has no batch left.

@@ -4,8 +4,7 @@
 //! only the failed directory. In the model, the heartbeat names the offline replicas instead. The outcome differs only
 //! for a replica created less than 500 ms before the failure.
 
-use std::collections::BTreeSet;
-
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::TopicPartition;
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::kraft::rules::Rules;
@@ -37,9 +36,9 @@ pub(super) struct FailedDirs {
     /// Time allowed for the controller to acknowledge a failed directory; `None` in Kafka versions without a limit.
     timeout: Option<Span>,
     /// Directories that a heartbeat has named.
-    sent: BTreeSet<u8>,
+    sent: ChunkedSet<u8>,
     /// Directories that the controller has acknowledged.
-    acknowledged: BTreeSet<u8>,
+    acknowledged: ChunkedSet<u8>,
 }
 
 impl FailedDirs {
@@ -47,8 +46,8 @@ impl FailedDirs {
         Self {
             is_reporting: raft.rules.fails_over_log_dirs,
             timeout: raft.rules.log_dir_failure_deadline.then(|| raft.config.log_dir_failure_timeout()),
-            sent: BTreeSet::new(),
-            acknowledged: BTreeSet::new(),
+            sent: ChunkedSet::new(),
+            acknowledged: ChunkedSet::new(),
         }
     }
 

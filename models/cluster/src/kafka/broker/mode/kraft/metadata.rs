@@ -1,9 +1,9 @@
 //! The broker's metadata image and its publication to the other components (`MetadataLoader`,
 //! `BrokerMetadataPublisher`).
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
@@ -22,7 +22,7 @@ pub(super) struct Metadata {
     image: Image,
     /// Last applied offset; -1 if none.
     offset: i64,
-    changed: BTreeSet<TopicPartition>,
+    changed: ChunkedSet<TopicPartition>,
     /// Whether anything other than the partitions in `changed` needs to be published.
     has_other_changes: bool,
     /// Topics that were deleted since the last publication.
@@ -32,7 +32,7 @@ pub(super) struct Metadata {
     /// Whether anything has been published since the process started.
     has_published: bool,
     /// Partitions that are never created; only with [`Defect::StrayHidesNewReplica`].
-    hidden: BTreeSet<TopicPartition>,
+    hidden: ChunkedSet<TopicPartition>,
     /// Deleted topics that the broker keeps; only with [`Defect::ClearElrRevivesTopic`].
     revived: Vec<(Topic, TopicId)>,
 }
@@ -49,12 +49,12 @@ impl Metadata {
         Self {
             image: Image::default(),
             offset: -1,
-            changed: BTreeSet::new(),
+            changed: ChunkedSet::new(),
             has_other_changes: false,
             deleted: Vec::new(),
             may_have_strays: true,
             has_published: false,
-            hidden: BTreeSet::new(),
+            hidden: ChunkedSet::new(),
             revived: Vec::new(),
         }
     }

@@ -1,9 +1,9 @@
 //! `ZkAdminManager`: admin requests that a broker serves by writing to ZooKeeper itself, and the hand-over of the
 //! others to its controller.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse, TopicDefinition};
 use faultline_types::kafka::assignment::Assignment;
@@ -20,7 +20,7 @@ use crate::messages::Ctx;
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Op, OpResult, ZkError};
 
 /// Admin requests that wait for ZooKeeper.
-pub(super) type AdminWrites = BTreeMap<ZkBatch, (Origin, Stage)>;
+pub(super) type AdminWrites = ChunkedMap<ZkBatch, (Origin, Stage)>;
 
 /// The progress of an admin request.
 #[derive(Clone, Debug, Hash)]

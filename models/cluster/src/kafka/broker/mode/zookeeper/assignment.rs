@@ -1,7 +1,7 @@
 //! `AdminUtils.assignReplicasToBrokers`: replica assignment for a new topic.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
 use faultline_types::random::Random;
 
@@ -20,7 +20,7 @@ pub(super) fn assign(
     random: &mut Random,
 ) -> Option<Vec<Vec<BrokerId>>> {
     assert!(factor > 0 && usize::from(factor) <= brokers.len(), "the caller has checked the replication factor");
-    let racks: BTreeMap<BrokerId, &str> =
+    let racks: ChunkedMap<BrokerId, &str> =
         brokers.iter().filter_map(|(id, rack)| rack.as_deref().map(|rack| (*id, rack))).collect();
     let list = match racks.len() {
         0 => brokers.iter().map(|(id, _)| *id).collect(),
@@ -55,14 +55,14 @@ fn spread(list: &[BrokerId], leader: usize, shift: usize, factor: u16) -> Vec<Br
 
 fn spread_racks(
     list: &[BrokerId],
-    racks: &BTreeMap<BrokerId, &str>,
+    racks: &ChunkedMap<BrokerId, &str>,
     leader: usize,
     shift: usize,
     factor: u16,
 ) -> Vec<BrokerId> {
-    let rack_count = racks.values().collect::<BTreeSet<_>>().len();
+    let rack_count = racks.values().collect::<ChunkedSet<_>>().len();
     let mut replicas = vec![list[leader]];
-    let mut used = BTreeSet::from([racks[&list[leader]]]);
+    let mut used = ChunkedSet::from([racks[&list[leader]]]);
     let mut index = 0;
     while replicas.len() < usize::from(factor) {
         let broker = list[place(leader, shift * rack_count, index, list.len())];
@@ -78,8 +78,8 @@ fn spread_racks(
 }
 
 /// `getRackAlternatedBrokerList`: one broker of each rack in turn.
-fn alternate_racks(racks: &BTreeMap<BrokerId, &str>) -> Vec<BrokerId> {
-    let mut by_rack: BTreeMap<&str, Vec<BrokerId>> = BTreeMap::new();
+fn alternate_racks(racks: &ChunkedMap<BrokerId, &str>) -> Vec<BrokerId> {
+    let mut by_rack: ChunkedMap<&str, Vec<BrokerId>> = ChunkedMap::new();
     for (broker, rack) in racks {
         by_rack.entry(rack).or_default().push(*broker);
     }
@@ -101,7 +101,7 @@ fn replicas_are_spread_over_brokers_and_racks() {
         };
         assert_eq!((count(|r| &r[..1]), count(|r| r)), (2, 6), "leads two, holds six: {flat:?}");
     }
-    let pairs: BTreeSet<_> = flat.iter().map(|replicas| (replicas[0], replicas[1])).collect();
+    let pairs: ChunkedSet<_> = flat.iter().map(|replicas| (replicas[0], replicas[1])).collect();
     assert_eq!(pairs.len(), 10, "the second round pairs brokers differently");
 
     let sites = [Some("a"), Some("a"), Some("b"), Some("b")];
@@ -109,7 +109,7 @@ fn replicas_are_spread_over_brokers_and_racks() {
         assert_ne!(replicas[0].0 <= 2, replicas[1].0 <= 2, "one replica a site");
     }
     for replicas in assign(&brokers(&sites), 8, 4, &mut random).expect("all have racks") {
-        assert_eq!(replicas.into_iter().collect::<BTreeSet<_>>().len(), 4);
+        assert_eq!(replicas.into_iter().collect::<ChunkedSet<_>>().len(), 4);
     }
     assert_eq!(assign(&brokers(&[Some("a"), None]), 1, 1, &mut random), None);
     assert_eq!(assign(&brokers(&[None]), 2, 1, &mut random), Some(vec![vec![BrokerId(1)]; 2]));

@@ -6,9 +6,10 @@
 //! [`Coordination::locked`](crate::kafka::broker::mode::Coordination::locked). In later versions (KAFKA-13091) the
 //! partition is only in a pending state.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::time::{Instant, Span};
@@ -55,9 +56,9 @@ pub(super) struct IsrWrites {
     /// Writes that have not started.
     queued: VecDeque<Write>,
     /// `isrChangeSet`: written but not yet propagated.
-    changed: BTreeSet<TopicPartition>,
+    changed: ChunkedSet<TopicPartition>,
     /// The notification that is being written.
-    notifying: Option<(ZkBatch, BTreeSet<TopicPartition>)>,
+    notifying: Option<(ZkBatch, ChunkedSet<TopicPartition>)>,
     last_change: Instant,
     last_propagation: Instant,
 }

@@ -1,8 +1,8 @@
 //! `ZkAdminManager.createTopics`: assigns replicas, writes the topic's znode, and waits for the new partitions to have
 //! leaders.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, TimerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::assignment::Assignment;
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, Resource};
@@ -56,7 +56,7 @@ struct Creation {
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct TopicCreations {
     last: u32,
-    creations: BTreeMap<u32, Creation>,
+    creations: ChunkedMap<u32, Creation>,
 }
 
 impl TopicCreations {
@@ -74,7 +74,7 @@ impl TopicCreations {
         timeout: Span,
     ) {
         let alive: Vec<_> = cache.live_brokers().collect();
-        let mut seen = BTreeSet::new();
+        let mut seen = ChunkedSet::new();
         let new_topics: Vec<_> = topics
             .iter()
             .map(|(topic, partitions, factor)| {
