@@ -51,6 +51,7 @@ pub const SCENARIOS: &[(&str, &str)] = library![in "":
     "exactly-once-pipeline",
     "group-protocols",
     "compacted-topics",
+    "zookeeper-to-kraft",
 ];
 
 /// Name and YAML text of each scenario that reproduces a known bug.
@@ -182,6 +183,27 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "offsets-expire-on-load",
     "offsets-expire-during-rebalance",
     "offsets-expire-while-active",
+    "migration-reply-lost",
+    "dual-write-drops-change",
+    "own-claim-refused",
+    "copy-offset-not-stored",
+    "sync-misses-partitions",
+    "znode-version-behind",
+    "raft-epoch-in-partition-state",
+    "stale-migration-node",
+    "finalized-too-early",
+    "migration-version-race",
+    "migration-stale-read",
+    "producer-ids-repeated",
+    "driver-stops-polling",
+    "driver-misses-leadership",
+    "hybrid-misses-deletion",
+    "stray-by-name",
+    "hybrid-reassignment",
+    "config-write-unfenced",
+    "old-metadata-log-kept",
+    "empty-migration-node",
+    "copy-without-transaction",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

@@ -7,6 +7,8 @@ pub const GROUPS_4_1_1: &str = include_str!("groups-4.1.1.jsonl");
 pub const KAFKA_3_6_2: &str = include_str!("kafka-3.6.2.jsonl");
 /// Runs of Kafka 4.1.1 in KRaft mode.
 pub const KRAFT_4_1_1: &str = include_str!("kraft-4.1.1.jsonl");
+/// Migrations from ZooKeeper to KRaft and their rollbacks, on Kafka 3.9.1.
+pub const MIGRATION_3_9_1: &str = include_str!("migration-3.9.1.jsonl");
 /// Runs of MirrorMaker 3.6.2.
 pub const MIRROR_MAKER_3_6_2: &str = include_str!("mirror-maker-3.6.2.jsonl");
 /// Reassignments and follower fetching during network partitions, on Kafka 4.1.1.

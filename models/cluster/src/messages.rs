@@ -54,6 +54,8 @@ faultline_types::numbered! {
         Guest(GuestTimer) = 4,
         /// A DeleteRecords request may have timed out.
         DeleteRecords = 10,
+        /// A timer of a controller's migration driver.
+        Migration(kafka::kraft::migration::MigrationTimer) = 11,
     }
 }
 

@@ -114,7 +114,9 @@ impl Process for Node {
         match timer {
             Timer::ZkServer(timer) => timer.is_read_timeout(),
             Timer::ZkClient(timer) => timer.kind == ZkClientTimerKind::Wake,
-            Timer::DeleteRecords | Timer::SessionClient | Timer::Kafka(_) | Timer::Guest(_) => false,
+            Timer::DeleteRecords | Timer::Migration(_) | Timer::SessionClient | Timer::Kafka(_) | Timer::Guest(_) => {
+                false
+            }
         }
     }
 

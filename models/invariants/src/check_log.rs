@@ -198,6 +198,15 @@ invariants! {
     CompactEqual, "R-COMPACT-EQUAL", Replicas, replicas::compact_equal, "compaction never changes a key's latest value or a transaction's outcome on a replica that has caught up";
     RecordsDeleted, "O-RECORDS-DELETED", Operations, operations::records_deleted, "DeleteRecords succeeds only after every live replica has dropped the records";
     OffsetRetained, "G-OFFSET-RETAINED", Groups, groups::offset_retained, "a committed offset never expires early, or while its group subscribes to its topic";
+    OneWriter, "O-ONE-WRITER", Operations, migration::writers, "while a KRaft controller holds /controller, no broker writes metadata to ZooKeeper or becomes controller";
+    DualWrite, "O-DUAL-WRITE", Operations, migration::dual_write, "ZooKeeper equals the metadata log at the offset in /migration";
+    ZkBeforeRpc, "O-ZK-BEFORE-RPC", Operations, migration::dual_write, "a ZooKeeper-mode broker learns of a leader epoch only after ZooKeeper has it";
+    MigrationKeeps, "O-MIGRATION-KEEPS", Operations, migration::copy, "a migration changes no topic, partition state or configuration, and repeats no producer id";
+    CopyAtomic, "O-COPY-ATOMIC", Operations, migration::copy, "the metadata log has all of ZooKeeper's metadata or none, and ZooKeeper is overwritten only after the copy";
+    RollbackSafe, "O-ROLLBACK-SAFE", Operations, migration::rollback, "at a rollback, ZooKeeper's ISRs have every committed record and its leader epochs are current";
+    Final, "O-FINAL", Operations, migration::writers, "a migration is finalised only when no ZooKeeper-mode broker is left";
+    MigrationDone, "L-MIGRATION-DONE", Recovery, migration::progress, "the metadata is copied once every broker is ready";
+    DualWriteResumes, "L-DUAL-WRITE-RESUMES", Recovery, migration::progress, "ZooKeeper catches up with the metadata log, without a controller restart";
 }
 
 impl Invariant {

@@ -176,7 +176,20 @@ impl CheckerConfig {
 
     /// Returns whether the controller rejects an ISR change that names a restarted replica, as in KRaft mode (KIP-903).
     pub(super) fn checks_broker_epochs(&self) -> bool {
+        self.has_controllers() && !self.has_zookeeper()
+    }
+
+    /// Returns whether the cluster starts with ZooKeeper and has controllers to migrate to.
+    pub(super) fn migrates(&self) -> bool {
+        self.has_controllers() && self.has_zookeeper()
+    }
+
+    fn has_controllers(&self) -> bool {
         self.processes.iter().any(|process| matches!(process.kind, ProcessKind::Controller(_)))
+    }
+
+    fn has_zookeeper(&self) -> bool {
+        self.processes.iter().any(|process| matches!(process.kind, ProcessKind::ZooKeeper(_)))
     }
 
     /// Returns whether every partition of a topic gets a record in every `produce_interval`.

@@ -32,6 +32,7 @@ mod format;
 mod groups;
 mod metadata;
 mod metadata_loss;
+mod migration;
 mod mirrors;
 mod not_checked;
 mod operations;

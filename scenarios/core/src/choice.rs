@@ -146,7 +146,7 @@ fn primaries(scenario: &Scenario, random: &mut Random) -> Vec<Place> {
     let cluster = &scenario.cluster;
     let mut roles = Vec::new();
     roles.extend(cluster.has_kafka().then_some(ProcessSelector::Controller));
-    roles.extend(cluster.kafka.quorum.is_none().then_some(ProcessSelector::ZooKeeperLeader));
+    roles.extend((!cluster.kafka.is_kraft()).then_some(ProcessSelector::ZooKeeperLeader));
     if !scenario.guests.is_empty() {
         let (guests, announced) = scenario.guest_targets();
         roles.retain(|_| scenario.has_cluster());

@@ -8,6 +8,7 @@ use faultline_types::kafka::dynamic_config::{MIN_ISR, Properties};
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::kafka::migration::NEWEST_VERSION;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::release::KafkaRelease;
 use faultline_types::kafka::transaction::TxnVersion;
@@ -41,7 +42,7 @@ impl Cluster {
     /// Like [`Cluster::gaps`]. If `has_groups` is set, also returns the differences that affect only consumer groups.
     pub fn gaps_for(&self, has_groups: bool) -> Vec<String> {
         let kafka = &self.kafka;
-        let of_kafka: Option<Vec<&str>> = match &kafka.quorum {
+        let of_kafka: Option<Vec<&str>> = match kafka.kraft_quorum() {
             Some(_) => (KraftRelease::parse(&kafka.version).ok())
                 .map(|it| it.gaps().chain(it.group_gaps().filter(|_| has_groups)).collect()),
             None => kafka.release().map(|it| it.gaps().chain(it.group_gaps().filter(|_| has_groups)).collect()),
@@ -69,7 +70,7 @@ pub fn server_gaps(cluster: &Cluster) -> Vec<String> {
 /// which overrides every file from then on (`ActivationRecordsGenerator.recordsForEmptyLog`).
 pub fn effective_properties(formatted: &Kafka, changes: &Properties) -> Properties {
     let mut effective = changes.clone();
-    if formatted.quorum.is_some() && formatted.kraft_release().rules().eligible_replicas {
+    if formatted.is_kraft() && formatted.kraft_release().rules().eligible_replicas {
         effective.remove(MIN_ISR);
     }
     effective
@@ -108,7 +109,7 @@ pub struct Kafka {
     pub defects: Defects,
     /// The brokers, by ascending id.
     pub brokers: Vec<Broker>,
-    /// The controllers of KRaft mode; `None` in ZooKeeper mode.
+    /// The controllers of KRaft mode, or those that a ZooKeeper-mode cluster [migrates](Self::migrates) to.
     #[serde(default)]
     pub quorum: Option<Quorum>,
 }
@@ -204,7 +205,7 @@ impl Kafka {
                         broker.config.set(name, value).expect("a default is valid");
                     }
                 }
-                if self.quorum.is_none() {
+                if !self.is_kraft() {
                     // Older binaries cannot speak a newer protocol, so a rollback also lowers it.
                     let newest = KafkaRelease::parse(version).ok().map(KafkaRelease::protocol);
                     broker.config.inter_broker_protocol_version = protocol.min(newest);
@@ -222,14 +223,16 @@ impl Kafka {
         KafkaRelease::parse(&self.version).ok()
     }
 
-    /// Returns the KRaft release; the idealised version uses the newest.
+    /// Returns the KRaft release; the idealised version uses the newest, or the newest that can migrate.
     pub fn kraft_release(&self) -> KraftRelease {
-        KraftRelease::parse(&self.version).unwrap_or_else(|_| KraftRelease::newest())
+        let version = if self.version == FIXED && self.migrates() { NEWEST_VERSION } else { &self.version };
+        KraftRelease::parse(version).unwrap_or_else(|_| KraftRelease::newest())
     }
 
     /// Returns the known bugs of the release.
     pub fn known_defects(&self) -> Defects {
-        match &self.quorum {
+        match self.kraft_quorum() {
+            None if self.migrates() => faultline_types::kafka::migration::defects(&self.version),
             Some(_) => KraftRelease::parse(&self.version).map_or(Defects::NONE, KraftRelease::defects),
             None => self.release().map_or(Defects::NONE, KafkaRelease::defects),
         }
@@ -237,7 +240,7 @@ impl Kafka {
 
     /// Returns the release's default broker configuration.
     pub fn broker_defaults(&self) -> BrokerConfig {
-        match &self.quorum {
+        match self.kraft_quorum() {
             Some(_) => self.kraft_release().broker(),
             None => self.release().map_or_else(BrokerConfig::default, KafkaRelease::broker),
         }
@@ -247,7 +250,7 @@ impl Kafka {
     /// at the replication factor, and the high watermark does not advance while the ISR is smaller than that minimum.
     /// The idealised version follows 3.6 with ZooKeeper and the newest release with KRaft.
     pub fn has_strict_min_isr(&self) -> bool {
-        match &self.quorum {
+        match self.kraft_quorum() {
             Some(_) => self.kraft_release().rules().guards_high_watermark,
             None => self.release().is_some_and(KafkaRelease::has_strict_min_isr),
         }
@@ -270,14 +273,14 @@ impl Kafka {
     /// Returns whether a replica outside the ISR can be elected. Before 3.9, KRaft ignores
     /// `unclean.leader.election.enable`.
     pub fn allows_unclean_election(&self) -> bool {
-        let is_supported = self.quorum.is_none() || self.kraft_release().rules().unclean_elections;
+        let is_supported = !self.is_kraft() || self.kraft_release().rules().unclean_elections;
         is_supported && self.brokers.iter().any(|broker| broker.config.unclean_leader_election_enable)
     }
 
     /// Returns the highest version of the transaction protocol that the cluster offers.
     pub fn transaction_version(&self) -> TxnVersion {
         let level = self.brokers.first().and_then(|broker| broker.config.transaction_version);
-        let knows_v2 = self.quorum.is_some() && self.kraft_release().rules().transaction_v2;
+        let knows_v2 = self.is_kraft() && self.kraft_release().rules().transaction_v2;
         if knows_v2 && level.is_none_or(|level| level >= 2) { TxnVersion::V2 } else { TxnVersion::V1 }
     }
 
@@ -291,7 +294,7 @@ impl Kafka {
 
     /// Returns the default producer configuration of the brokers' release.
     pub fn producer_defaults(&self) -> ProducerConfig {
-        match &self.quorum {
+        match self.kraft_quorum() {
             Some(_) => self.kraft_release().producer(),
             None => self.release().map_or_else(ProducerConfig::default, KafkaRelease::producer),
         }
@@ -299,7 +302,7 @@ impl Kafka {
 
     /// Returns the default consumer configuration of the brokers' release.
     pub fn consumer_defaults(&self) -> ConsumerConfig {
-        match &self.quorum {
+        match self.kraft_quorum() {
             Some(_) => self.kraft_release().consumer(),
             None => self.release().map_or_else(ConsumerConfig::default, KafkaRelease::consumer),
         }

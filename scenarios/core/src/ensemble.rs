@@ -17,11 +17,19 @@ pub(crate) struct Member {
 }
 
 impl Scenario {
-    /// Returns the metadata servers in ascending id order.
+    /// Returns the metadata servers in ascending id order. A cluster that migrates has both kinds.
     pub(crate) fn ensemble(&self) -> Vec<Member> {
-        if self.cluster.kafka.quorum.is_none() {
+        if !self.cluster.kafka.is_kraft() {
             let servers = self.cluster.zookeeper.servers.iter();
-            return servers.map(|it| Member { process: ProcessSelector::ZooKeeper(it.sid), host: it.host }).collect();
+            let servers = servers.map(|it| Member { process: ProcessSelector::ZooKeeper(it.sid), host: it.host });
+            return servers.chain(self.quorum_members()).collect();
+        }
+        self.quorum_members()
+    }
+
+    fn quorum_members(&self) -> Vec<Member> {
+        if self.cluster.kafka.quorum.is_none() {
+            return Vec::new();
         }
         let deployment = self.deployment();
         let controllers = deployment.controllers().filter_map(|(_, id)| deployment.process(id));
@@ -30,7 +38,7 @@ impl Scenario {
 
     /// Returns the selector for the leader of the metadata servers.
     pub(crate) fn ensemble_leader(&self) -> ProcessSelector {
-        match self.cluster.kafka.quorum {
+        match self.cluster.kafka.kraft_quorum() {
             Some(_) => ProcessSelector::Controller,
             None => ProcessSelector::ZooKeeperLeader,
         }
@@ -40,7 +48,7 @@ impl Scenario {
     pub(crate) fn is_in_ensemble(&self, process: ProcessSelector) -> bool {
         match process {
             ProcessSelector::ZooKeeper(_) | ProcessSelector::ZooKeeperLeader => true,
-            ProcessSelector::Controller => self.cluster.kafka.quorum.is_some(),
+            ProcessSelector::Controller => self.cluster.kafka.is_kraft(),
             ProcessSelector::Process(_) => self.ensemble().iter().any(|member| member.process == process),
             ProcessSelector::Broker(_) | ProcessSelector::LeaderOf(_) | ProcessSelector::Role(_) => false,
         }
@@ -51,7 +59,7 @@ impl Kafka {
     /// Returns the broker session timeout (the first broker's, if they differ), or `None` if there are no brokers.
     pub fn session_timeout(&self) -> Option<Span> {
         let first = self.brokers.first()?;
-        let of_quorum = self.quorum.as_ref().map(|quorum| quorum.config.session_timeout());
+        let of_quorum = self.kraft_quorum().map(|quorum| quorum.config.session_timeout());
         Some(of_quorum.unwrap_or_else(|| first.config.zookeeper_session_timeout()))
     }
 }

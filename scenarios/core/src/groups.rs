@@ -40,11 +40,11 @@ impl Kafka {
     /// # Errors
     /// A message that names the option and what it needs.
     pub fn check_member(&self, config: &ConsumerConfig) -> Result<(), String> {
-        let is_before = |first| self.quorum.is_none() && self.release().is_some_and(|release| !release.has(first));
+        let is_before = |first| !self.is_kraft() && self.release().is_some_and(|release| !release.has(first));
         let strategies = &config.partition_assignment_strategy.0;
         let has_cooperative = strategies.contains(&Strategy::CooperativeSticky);
         if config.group_protocol == GroupProtocol::Consumer {
-            if self.quorum.is_none() || !self.kraft_release().rules().coordinator_runtime {
+            if !self.is_kraft() || !self.kraft_release().rules().coordinator_runtime {
                 return Err("`group.protocol: consumer` needs Kafka 4.0 or later in KRaft mode".to_owned());
             }
             if config.client == ClientProfile::Sarama {
@@ -62,7 +62,7 @@ impl Kafka {
         }
         let first = ProtocolVersion::parse("2.3").ok();
         let mut protocols = self.brokers.iter().filter_map(|broker| broker.config.inter_broker_protocol_version);
-        let has_old_protocol = self.quorum.is_none() && protocols.any(|protocol| Some(protocol) < first);
+        let has_old_protocol = !self.is_kraft() && protocols.any(|protocol| Some(protocol) < first);
         if config.group_instance_id.is_some() && (is_before("2.3.0") || has_old_protocol) {
             return Err("`group.instance.id` needs Kafka and `inter.broker.protocol.version` 2.3 or later".to_owned());
         }

@@ -30,6 +30,7 @@ mod join;
 pub mod library;
 pub mod librdkafka;
 pub mod limits;
+pub mod migration;
 pub mod mirror;
 pub mod monitoring;
 pub mod nearest;

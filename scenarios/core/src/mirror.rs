@@ -54,7 +54,7 @@ impl Scenario {
 
     fn client_release(&self, cluster: ClusterId) -> Option<KraftRelease> {
         let kafka = self.seen_from(cluster).cluster.kafka;
-        if kafka.quorum.is_some() { Some(kafka.kraft_release()) } else { KraftRelease::parse(&kafka.version).ok() }
+        if kafka.is_kraft() { Some(kafka.kraft_release()) } else { KraftRelease::parse(&kafka.version).ok() }
     }
 
     /// The default options of a flow into a cluster.

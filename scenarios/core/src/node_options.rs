@@ -125,7 +125,7 @@ pub fn readers(kafka: &Kafka, option: &str) -> &'static str {
 fn is_of_controllers(kafka: &Kafka, option: &str) -> bool {
     let is_dedicated = |it: &Controller| kafka.brokers.iter().all(|broker| broker.id != it.id);
     let has_dedicated = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).any(is_dedicated);
-    has_dedicated && kafka.kraft_release().reader(option) == Reader::Controllers
+    has_dedicated && kafka.is_kraft() && kafka.kraft_release().reader(option) == Reader::Controllers
 }
 
 impl Kafka {

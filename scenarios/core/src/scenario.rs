@@ -270,7 +270,7 @@ impl Scenario {
     /// Returns whether any cluster is in KRaft mode.
     pub fn is_kraft(&self) -> bool {
         let mut clusters = self.others.iter().map(|other| &other.cluster).chain([&self.cluster]);
-        clusters.any(|cluster| cluster.kafka.quorum.is_some())
+        clusters.any(|cluster| cluster.kafka.is_kraft())
     }
 
     /// Iterates over the cluster ids in ascending order.

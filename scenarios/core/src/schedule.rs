@@ -135,7 +135,7 @@ impl Schedule {
     }
 
     /// Like [`Schedule::draw`]; `adjust` may change the faults of the chaos profile.
-    pub(crate) fn generate_and_adjust(scenario: &Scenario, seed: u64, adjust: impl FnOnce(&mut [Planned])) -> Self {
+    pub(crate) fn generate_and_adjust(scenario: &Scenario, seed: u64, adjust: impl FnOnce(&mut Vec<Planned>)) -> Self {
         let own = (0..).zip(&scenario.faults);
         let mut planned: Vec<Planned> =
             own.flat_map(|(number, planned)| planned.draw(scenario, seed, number)).collect();

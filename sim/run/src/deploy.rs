@@ -10,6 +10,7 @@ use faultline_cluster::kafka::client::{
     Subscribed, TransformSpec, TxnClientSpec,
 };
 use faultline_cluster::kafka::connect::{MirrorMaker, MirrorSpec};
+use faultline_cluster::kafka::kraft::migration::DriverSpec;
 use faultline_cluster::kafka::kraft::raft::RaftSpec;
 use faultline_cluster::kafka::kraft::server::{Controller, ControllerSpec};
 use faultline_cluster::kafka::{Addresses, Racks};
@@ -37,6 +38,7 @@ use faultline_types::kafka::config::{BrokerConfig, ProducerConfig};
 use faultline_types::kafka::connect::MirrorConfig;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::kraft::voters::{Directory, Voters};
+use faultline_types::kafka::migration::{self, NodeMode};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::transaction::TransactionalId;
 use faultline_types::kafka::transaction::workload::{Transactions, Transform};
@@ -173,6 +175,7 @@ pub(crate) fn awaits_operator(scenario: &Scenario, process: &Process) -> bool {
     match process.kind {
         ProcessKind::Broker { broker } => scenario.cluster.kafka.broker(broker).is_some_and(|it| it.stands_by),
         ProcessKind::Replacement { .. } => true,
+        ProcessKind::Controller { .. } => scenario.cluster.kafka.migrates(),
         _ => false,
     }
 }
@@ -362,9 +365,38 @@ pub(crate) fn broker_spec(scenario: &Scenario, kafka: &Kafka, deployment: &Deplo
         defects: kafka.defects,
         release: kafka.release(),
         quorum: raft(scenario, kafka, deployment, observer(scenario, id), &broker.config, Quorum::of_brokers)
+            .filter(|_| kafka.is_kraft())
             .map(Arc::new),
         thread_delay: thread_delay(scenario, broker.host),
     }
+}
+
+/// Like [`broker_spec`], in a phase of a migration. Also returns the quorum that a ZooKeeper-mode broker joins.
+pub(crate) fn broker_in_mode(
+    scenario: &Scenario,
+    kafka: &Kafka,
+    deployment: &Deployment,
+    id: BrokerId,
+    mode: NodeMode,
+) -> (BrokerSpec, Option<RaftSpec>) {
+    let spec = broker_spec(scenario, kafka, deployment, id);
+    let quorum = raft(scenario, kafka, deployment, id, &spec.config, Quorum::of_brokers);
+    match mode {
+        NodeMode::ZooKeeper => (spec, None),
+        NodeMode::Migrating => (spec, quorum),
+        NodeMode::Kraft => {
+            let defects = migration::kraft_mode_defects(&kafka.version, spec.defects);
+            let config =
+                Arc::new(BrokerConfig { inter_broker_protocol_version: None, ..BrokerConfig::clone(&spec.config) });
+            (BrokerSpec { config, zookeeper: Arc::new([]), defects, quorum: quorum.map(Arc::new), ..spec }, None)
+        }
+    }
+}
+
+/// Returns the migration properties of a controller.
+pub(crate) fn driver_spec(deployment: &Deployment) -> DriverSpec {
+    let zookeeper = deployment.zookeepers().map(|(_, process)| Address { process, port: ZK_CLIENT_PORT }).collect();
+    DriverSpec { zookeeper, brokers: Arc::new(deployment.broker_addresses()) }
 }
 
 /// Like [`broker_spec`], for a KRaft controller.
@@ -378,7 +410,7 @@ pub(crate) fn controller_spec(
     let config = kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
     ControllerSpec {
         raft: raft(scenario, kafka, deployment, node, &config, |quorum| &quorum.config)
-            .expect("controllers exist only in KRaft mode"),
+            .expect("a controller has a quorum"),
         config: Arc::new(config),
         racks: racks(scenario),
         defects: kafka.defects,
@@ -411,7 +443,10 @@ fn raft(
         },
         initial: quorum.initial.as_ref().map(|initial| Voters::new(initial.iter().copied(), Directory::FIRST)),
         config: Arc::new(options(quorum).clone()),
-        rules: kafka.kraft_release().rules().in_cluster_of(scenario.cluster.kafka.kraft_release().rules()),
+        rules: match kafka.migrates() {
+            true => migration::rules(&kafka.version).in_cluster_of(migration::rules(&scenario.cluster.kafka.version)),
+            false => kafka.kraft_release().rules().in_cluster_of(scenario.cluster.kafka.kraft_release().rules()),
+        },
         defects: kafka.defects,
         setup_timeouts: (
             ms(config.socket_connection_setup_timeout_ms),

@@ -77,8 +77,7 @@ impl Monitors {
         };
         for (monitor, Monitor { host, .. }) in all.monitors.iter().enumerate() {
             // In KRaft mode, the controllers report ActiveControllerCount, not the brokers.
-            let in_quorum = deployment.controllers().next().is_some();
-            let brokers = deployment.brokers().filter(|_| !in_quorum);
+            let brokers = deployment.brokers().filter(|_| !scenario.cluster.kafka.is_kraft());
             for (_, broker) in brokers.chain(deployment.controllers()) {
                 let entity = together(&[named(scenario.topology.host_name(*host)), named(deployment.name(broker))]);
                 let offset = Random::new(seed, Purpose::Monitor, entity).below(interval.as_ns().max(1));

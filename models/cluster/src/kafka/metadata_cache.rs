@@ -64,6 +64,11 @@ impl MetadataCache {
         self.partitions.of_topic(topic).next().map(|known| known.topic_id)
     }
 
+    /// Iterates over the known topics with their ids.
+    pub(crate) fn topics(&self) -> impl Iterator<Item = (Topic, TopicId)> {
+        self.partitions.values().filter(|it| it.partition.partition == 0).map(|it| (it.partition.topic, it.topic_id))
+    }
+
     /// Returns the incarnations of topics that are known to be deleted.
     pub fn deleted_topics(&self) -> &BTreeSet<(Topic, TopicId)> {
         &self.deleted

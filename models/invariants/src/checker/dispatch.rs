@@ -311,6 +311,9 @@ impl InvariantChecker {
 
     /// Applies a transaction to the store.
     fn on_stored(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
+        if !self.on_txn_in_migration(txn, at, process) {
+            return;
+        }
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply(txn, &mut self.seen.roster, &mut events);
         self.on_store_events(&mut events, at, process);
@@ -423,8 +426,20 @@ impl InvariantChecker {
         }
     }
 
+    /// Handles a broker learning its epoch in KRaft or in ZooKeeper.
+    pub(super) fn on_registered(&mut self, process: ProcessId, broker_epoch: i64, is_kraft: bool, at: Instant) {
+        let Some(broker) = self.seen.roster.broker(process) else { return };
+        if is_kraft != self.is_kraft_in_charge() {
+            return self.seen.processes.on_registered_elsewhere(broker, broker_epoch);
+        }
+        self.broker_epoch.on_registered(broker, broker_epoch, self.seen.views(at, process), &mut self.check_log);
+        self.seen.processes.on_registered(broker, broker_epoch);
+        self.on_registration(broker, at, process);
+    }
+
     pub(super) fn on_controller(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
+        self.on_served_in_migration(observed);
         if let Observation::ControllerReady { epoch } = observed.what {
             self.seen.store.on_failover_complete(epoch);
             for partition in 0..self.seen.roster.config.partitions.len() {
@@ -455,11 +470,7 @@ impl InvariantChecker {
                 self.one_controller.on_acted(process, views);
             }
             Observation::Registered { broker_epoch, .. } => {
-                if let Some(broker) = self.seen.roster.broker(process) {
-                    self.broker_epoch.on_registered(broker, *broker_epoch, views, &mut self.check_log);
-                    self.seen.processes.on_registered(broker, *broker_epoch);
-                    self.on_registration(broker, at, process);
-                }
+                self.on_registered(process, *broker_epoch, self.registers_in_kraft(process), at);
             }
             Observation::MetadataServed { states } => {
                 let Some(broker) = self.seen.roster.broker(process) else { return };
@@ -474,8 +485,12 @@ impl InvariantChecker {
                     self.isr_members.on_alive_brokers(broker, brokers, views);
                 }
             }
+            what if self.is_of_other_store(what) => stale_request_rejected::check(what, views, &mut self.check_log),
             what => {
-                if let Some(broker) = self.seen.roster.broker(process) {
+                // A migrating broker serves before it has a KRaft epoch, and accepts any (`ZkBrokerEpochManager`).
+                let is_migrating = self.migration.as_ref().is_some_and(|it| it.is_kraft);
+                let has_epoch = |broker: &usize| !is_migrating || views.processes.broker_epoch(*broker).is_some();
+                if let Some(broker) = self.seen.roster.broker(process).filter(has_epoch) {
                     self.broker_epoch.on_request(broker, what, views, &mut self.check_log);
                 }
                 zombie_no_effect::check(what, views, &mut self.check_log);
@@ -515,6 +530,7 @@ impl InvariantChecker {
                     self.check_log.set_leaderless(self.quorum.is_lost());
                 }
                 self.seen.processes.on_down(process, broker);
+                self.migration.iter_mut().for_each(|migration| migration.on_down(process));
                 self.groups.on_down(process, at);
                 self.produce.on_down(process);
                 self.transactions.on_down(process);

@@ -170,7 +170,9 @@ impl InvariantChecker {
                 }
             });
         }
-        if !views.roster.servers.is_empty() || !self.has_kafka() {
+        let is_finalized =
+            self.migration.as_ref().is_some_and(|it| it.is_kraft && it.quorum.is_some() && !it.is_dual());
+        if !views.roster.servers.is_empty() && !is_finalized || !self.has_kafka() {
             check(Invariant::ZkQuorum, &|unmet| self.zk_quorum.unmet(views, unmet));
         }
         if !config.groups.is_empty() {
@@ -184,6 +186,12 @@ impl InvariantChecker {
         }
         if config.transactions.is_some() {
             check(Invariant::TxnResolved, &|unmet| self.transactions.unmet(quiet, views, unmet));
+        }
+        if let Some(migration) = self.migration.as_ref().filter(|it| it.quorum.is_some()) {
+            check(Invariant::MigrationDone, &|unmet| migration.unmet_copy(views, unmet));
+            if migration.is_dual() {
+                check(Invariant::DualWriteResumes, &|unmet| migration.unmet_dual_write(views, unmet));
+            }
         }
         if completion.has_reassignments() {
             check(Invariant::ReassignmentDone, &|unmet| completion.reassignments(views, unmet));

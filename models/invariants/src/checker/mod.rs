@@ -103,6 +103,7 @@ pub struct InvariantChecker {
     bootstrap: Vec<(ProcessId, Vec<BrokerId>)>,
     operations: Operations,
     replacements: Replacements,
+    migration: Option<Box<crate::migration::Migration>>,
     /// The records that real clients sent to partitions that did not exist yet. A retry may still write them.
     early_sends: ChunkedMap<TopicPartition, Vec<(ValueId, records::Sent)>>,
     /// Whether any partition has several incarnations.
@@ -117,6 +118,7 @@ mod cleanup;
 mod dispatch;
 mod incarnations;
 pub(crate) mod liveness;
+mod migration;
 mod operations;
 pub(crate) mod permanent;
 mod quorum;
@@ -178,6 +180,7 @@ impl InvariantChecker {
             bootstrap: Vec::new(),
             operations: Operations::default(),
             replacements: Replacements::default(),
+            migration: roster.config.migrates().then(Box::default),
             early_sends: ChunkedMap::new(),
             has_recreated: false,
             was_cut_short: false,

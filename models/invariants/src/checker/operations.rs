@@ -8,6 +8,7 @@ use faultline_types::id::{BrokerId, ProcessId, TopicId, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, ElectionType};
 use faultline_types::kafka::assignment::{Assignment, except};
 use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::migration::NodeMode;
 use faultline_types::kafka::release::KafkaRelease;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -75,6 +76,7 @@ impl InvariantChecker {
             }
             Observation::LogCreated { partition, topic_id } => self.on_log(observed, *partition, *topic_id, true),
             Observation::LogDeleted { partition, topic_id } => self.on_log(observed, *partition, *topic_id, false),
+            Observation::Migration { event } => self.on_migration_event(event, at, process),
             Observation::BrokerAdded => {
                 let processes = &mut Arc::make_mut(&mut self.seen.roster).config.processes;
                 processes.get_mut(usize::from(process.0)).into_iter().for_each(|it| it.wanted = true);
@@ -225,6 +227,11 @@ impl InvariantChecker {
         self.service.on_deleted(partition, at);
         self.service.on_store(views.store.summary(), at);
         self.operations.completion.on_deleted(partition, at);
+        if let Some(migration) = self.migration.as_ref().filter(|it| it.is_kraft) {
+            let brokers = views.roster.brokers.iter().enumerate();
+            let in_zookeeper_mode = brokers.filter(|(_, (_, process))| migration.mode(*process) != NodeMode::Kraft);
+            in_zookeeper_mode.for_each(|(broker, _)| self.operations.no_stray.on_sent_once(partition, broker));
+        }
         self.operations.no_stray.on_change(partition, at);
         self.operations.has_changed_topics = true;
         self.extend_deadline(at);

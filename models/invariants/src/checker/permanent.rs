@@ -76,17 +76,27 @@ impl InvariantChecker {
 
     /// Recomputes the lost processes after a permanent fault, a restart or a change of voters.
     pub(super) fn assess_survivors(&mut self, now: Instant) {
+        let is_kraft = self.is_kraft_in_charge();
         let Some(permanent) = &mut self.permanent else { return };
         let roster = &self.seen.roster;
-        let processes = (0..).map(ProcessId).zip(&roster.config.processes);
-        let voters = processes.filter(|(_, process)| match process.kind {
-            ProcessKind::ZooKeeper(_) => true,
-            ProcessKind::Controller(node) => self.quorum.is_voter(node),
-            _ => false,
-        });
-        let voters: Vec<ProcessId> = voters.map(|(id, _)| id).collect();
+        let voters_of = |is_kraft: bool| -> Vec<ProcessId> {
+            let processes = (0..).map(ProcessId).zip(&roster.config.processes);
+            let voters = processes.filter(|(_, process)| match process.kind {
+                ProcessKind::ZooKeeper(_) => !is_kraft,
+                ProcessKind::Controller(node) => is_kraft && self.quorum.is_voter(node),
+                _ => false,
+            });
+            voters.map(|(id, _)| id).collect()
+        };
+        let voters = voters_of(is_kraft);
         let assessment = permanent.survivors.assess(&roster.config, &voters);
-        permanent.has_quorum = assessment.has_quorum;
+        // Until a migration is finalised, the cluster also needs the other majority, connected to the first.
+        let needs_both = self.migration.as_ref().is_some_and(|it| it.needs_both_stores());
+        let has_other = || {
+            let others = voters_of(!is_kraft);
+            others.iter().filter(|voter| !assessment.lost.contains(voter)).count() > others.len() / 2
+        };
+        permanent.has_quorum = assessment.has_quorum && (!needs_both || has_other());
         permanent.voters = voters;
         Arc::make_mut(&mut self.seen.roster).lost = assessment.lost;
         let views = self.seen.views(now, OBSERVER);

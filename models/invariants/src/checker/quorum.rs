@@ -20,6 +20,8 @@ impl InvariantChecker {
         if let Some(end) = self.quorum.forgets(&observed.what, process) {
             self.quorum.on_forgotten(end);
             self.seen.store.rewind_to(end);
+            let migrating = self.migration.iter_mut().flat_map(|it| &mut it.quorum);
+            migrating.for_each(|quorum| quorum.next_offset = quorum.next_offset.min(end));
             self.check_log.on_forgotten(LostTransactions::Kafkas);
             (0..self.seen.roster.config.partitions.len())
                 .for_each(|partition| self.seen.preconditions.on_forgotten(partition));
@@ -38,6 +40,9 @@ impl InvariantChecker {
         if records.iter().any(Record::is_control) {
             self.quorum.on_committed(base_offset, records);
             self.check_log.set_leaderless(self.quorum.is_lost());
+        }
+        if !self.on_batch_in_migration(base_offset, epoch, records, observed) {
+            return;
         }
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply_records(base_offset, epoch, records, &mut self.seen.roster, &mut events);

@@ -164,7 +164,9 @@ impl InvariantChecker {
             return;
         }
         // Two leaders of one epoch assign the same zxids to different transactions, so treat every transaction as lost.
-        let is_lost = |is_newer: bool| again || is_newer;
+        // While the metadata log is authoritative, the store view does not know which transactions matter.
+        let is_mirror = self.migration.as_ref().is_some_and(|it| it.is_dual());
+        let is_lost = |is_newer: bool| again || is_newer || is_mirror;
         let kafkas = is_lost(self.seen.store.is_newer_than(last.0));
         self.check_log.on_forgotten(if kafkas { LostTransactions::Kafkas } else { LostTransactions::Others });
         if is_erased {

@@ -13,11 +13,23 @@ pub(crate) const SOURCE: &str = "KIP-380, KAFKA-16952; Vanlightly/kafka-tlaplus,
 #[derive(Clone, Debug)]
 pub(crate) struct BrokerEpoch {
     former: Vec<Option<i64>>,
+    /// The same for the store that is not authoritative, in a migration.
+    other: Vec<Option<i64>>,
 }
 
 impl BrokerEpoch {
     pub(crate) fn new(brokers: usize) -> Self {
-        Self { former: vec![None; brokers] }
+        Self { former: vec![None; brokers], other: vec![None; brokers] }
+    }
+
+    /// Makes the other store's epochs the current ones.
+    pub(crate) fn switch_store(&mut self) {
+        std::mem::swap(&mut self.former, &mut self.other);
+    }
+
+    /// Forgets the epochs of the authoritative store, or of the other.
+    pub(crate) fn forget(&mut self, is_current: bool) {
+        if is_current { &mut self.former } else { &mut self.other }.fill(None);
     }
 
     /// Records the epoch of a broker that is going down.

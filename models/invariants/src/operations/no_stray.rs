@@ -27,6 +27,9 @@ pub(crate) struct NoStray {
     removed: ChunkedMap<(usize, usize), Option<Channel>>,
     /// The time of each broker's last registration, by broker index.
     registered: ChunkedMap<usize, Instant>,
+    /// The deleted partitions and ZooKeeper-mode brokers that a KRaft controller has told at most once. A broker that
+    /// misses this keeps its log until it gets the full state.
+    sent_once: Vec<(usize, usize)>,
 }
 
 impl NoStray {
@@ -42,6 +45,15 @@ impl NoStray {
 
     pub(crate) fn on_registration(&mut self, broker: usize, at: Instant) {
         self.registered.insert(broker, at);
+    }
+
+    pub(crate) fn on_sent_once(&mut self, partition: usize, broker: usize) {
+        self.sent_once.push((partition, broker));
+    }
+
+    /// Records that a broker has learned all its replicas from a KRaft controller.
+    pub(crate) fn on_full_state(&mut self, broker: usize) {
+        self.sent_once.retain(|(_, other)| *other != broker);
     }
 
     /// Records that a reassignment removed a replica.
@@ -95,6 +107,9 @@ impl NoStray {
 
     /// Returns whether a broker may have missed the removal of its replica.
     pub(crate) fn may_have_missed(&self, partition: usize, broker: usize, views: Views<'_>) -> bool {
+        if self.sent_once.contains(&(partition, broker)) {
+            return true;
+        }
         let is_broken = |then: &Option<Channel>| then.is_none() || *then != channel(broker, views);
         !views.roster.config.checks_broker_epochs()
             && views.store.is_former_replica(partition, views.roster.brokers[broker].0)

@@ -84,8 +84,14 @@ impl OneController {
             return unmet.add(since, Subject::Quorum, || what.to_owned());
         }
         let Some(wait) = self.wait(views) else { return };
-        let (store, node) =
-            if views.roster.servers.is_empty() { ("the metadata log", "node") } else { ("/controller", "broker") };
+        let is_node = views.store.controller().is_some_and(|id| views.roster.broker_number(id).is_none());
+        let (store, node) = if views.roster.servers.is_empty() {
+            ("the metadata log", "node")
+        } else if is_node {
+            ("the stored metadata", "node")
+        } else {
+            ("/controller", "broker")
+        };
         let stored = views.store.controller().map_or_else(|| "no controller".to_owned(), |id| format!("{node} {id}"));
         let name = |process| views.roster.process_name(process);
         let what = match wait {

@@ -14,6 +14,8 @@ pub(crate) struct ProcessView {
     incarnations: Vec<(u32, Instant)>,
     /// The broker epoch that each broker's current incarnation has learned, by broker index.
     broker_epochs: Vec<Option<i64>>,
+    /// The same for the store that is not authoritative, in a migration.
+    other_epochs: Vec<Option<i64>>,
 }
 
 impl ProcessView {
@@ -25,6 +27,7 @@ impl ProcessView {
             up: vec![up; processes],
             incarnations: vec![(0, Instant::ZERO); processes],
             broker_epochs: vec![None; roster.brokers.len()],
+            other_epochs: vec![None; roster.brokers.len()],
         }
     }
 
@@ -40,12 +43,27 @@ impl ProcessView {
             *up = false;
         }
         if let Some(broker) = broker {
-            self.broker_epochs[broker] = None;
+            (self.broker_epochs[broker], self.other_epochs[broker]) = (None, None);
         }
     }
 
     pub(crate) fn on_registered(&mut self, broker: usize, broker_epoch: i64) {
         self.broker_epochs[broker] = Some(broker_epoch);
+    }
+
+    /// Records a registration in the store that is not authoritative.
+    pub(crate) fn on_registered_elsewhere(&mut self, broker: usize, broker_epoch: i64) {
+        self.other_epochs[broker] = Some(broker_epoch);
+    }
+
+    /// Makes the other store's epochs the current ones.
+    pub(crate) fn switch_store(&mut self) {
+        std::mem::swap(&mut self.broker_epochs, &mut self.other_epochs);
+    }
+
+    /// Forgets the epochs of the authoritative store, or of the other.
+    pub(crate) fn forget_epochs(&mut self, is_current: bool) {
+        if is_current { &mut self.broker_epochs } else { &mut self.other_epochs }.fill(None);
     }
 
     /// Returns whether `process` is running.

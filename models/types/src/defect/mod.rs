@@ -219,7 +219,11 @@ fn enabling_a_bug_enables_the_bugs_it_implies() {
 fn a_release_has_the_defects_of_its_time() {
     let on = |system, release| {
         let defects = Defects::of_release(system, Release::parse(release).expect("a release"));
-        defects.iter().map(Defect::word).collect::<Vec<_>>()
+        defects
+            .iter()
+            .filter(|it| !crate::kafka::migration::is_migration_bug(*it))
+            .map(Defect::word)
+            .collect::<Vec<_>>()
     };
     let kafka = |release| on(System::Kafka, release);
     assert_eq!(

@@ -777,4 +777,112 @@ defects! {
     OffsetsExpireWhileActive = "G22", "offsets-expire-while-active", Kafka {
         ticket: "KAFKA-4682, KIP-211", invariants: ["G-OFFSET-RETAINED"], fixed_in: "2.1.0",
     }
+    /// No ticket, publicly known: ZooKeeper applies a write to `/migration`, but its response is lost. The resent write
+    /// and all later ones fail with BadVersion, so dual write stops until the controller fails over, while
+    /// `ZkWriteBehindLag` reads 0. Faultline's fix: the driver claims ZooKeeper and syncs again.
+    MigrationReplyLost = "MG01", "migration-reply-lost", Kafka {
+        ticket: "KRaftMigrationDriver, no ticket found", invariants: ["L-DUAL-WRITE-RESUMES"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: the migration driver's ZooKeeper session expires while it writes a change. The change reaches neither
+    /// ZooKeeper nor the ZooKeeper-mode brokers, although later ones do. If it expires while the driver handles its
+    /// election, the driver stays inactive. Faultline's fix: the driver starts again from its claim.
+    DualWriteDropsChange = "MG02", "dual-write-drops-change", Kafka {
+        ticket: "MigrationEvent.handleException, no ticket found", invariants: ["O-DUAL-WRITE", "L-MIGRATION-DONE", "L-DUAL-WRITE-RESUMES"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: the response to a KRaft controller's claim of `/controller` is lost. The controller then takes its
+    /// own epoch for a rival's, and stays in BECOME_CONTROLLER until it fails over. Faultline's fix: it recognises its
+    /// own claim.
+    OwnClaimRefused = "MG03", "own-claim-refused", Kafka {
+        ticket: "KafkaZkClient.tryRegisterKRaftControllerAsActiveController, no ticket found", invariants: ["L-DUAL-WRITE-RESUMES", "L-MIGRATION-DONE", "L-ONE-CONTROLLER"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: the controller fails over after the copy is committed, and before its offset is stored in
+    /// `/migration`. Every later driver stays inactive, so ZooKeeper-mode brokers have no controller. Faultline's fix:
+    /// the metadata log decides whether the copy is complete.
+    CopyOffsetNotStored = "MG04", "copy-offset-not-stored", Kafka {
+        ticket: "WaitForControllerQuorumEvent, no ticket found", invariants: ["L-DUAL-WRITE-RESUMES"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: partitions are added while ZooKeeper is behind, and the controller fails over. The sync updates their
+    /// znodes instead of creating them, and fails forever. Faultline's fix: it creates them.
+    SyncMissesPartitions = "MG05", "sync-misses-partitions", Kafka {
+        ticket: "KRaftMigrationZkWriter.handleTopicsSnapshot, no ticket found", invariants: ["L-DUAL-WRITE-RESUMES"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: several changes of a partition become one ZooKeeper write, so its znode's version stays below its
+    /// partition epoch. After a rollback, brokers ignore the new controller's elections. Faultline's fix: the driver
+    /// repeats the write until the version has caught up.
+    ZnodeVersionBehind = "MG06", "znode-version-behind", Kafka {
+        ticket: "ZkTopicMigrationClient.updateTopicPartitions, no ticket found", invariants: ["L-NO-OFFLINE", "L-ISR-FULL", "L-PRODUCE"], fixed_in: "never", since: "3.4.0",
+    }
+    /// KAFKA-20488: partition znodes carry the Raft epoch. After a rollback, a controller with a lower
+    /// `/controller_epoch` refuses to elect leaders. Faultline's fix: they carry `/controller_epoch`.
+    RaftEpochInPartitionState = "MG07", "raft-epoch-in-partition-state", Kafka {
+        ticket: "KAFKA-20488", invariants: ["L-NO-OFFLINE", "L-ISR-FULL"], fixed_in: "never", since: "3.4.0",
+    }
+    /// KAFKA-17146: a rollback leaves `/migration`. The next migration skips the copy, and later deletes every topic
+    /// from ZooKeeper. Only the documentation was changed. Faultline's fix: the metadata log decides whether the copy
+    /// is complete.
+    StaleMigrationNode = "MG08", "stale-migration-node", Kafka {
+        ticket: "KAFKA-17146", invariants: ["O-COPY-ATOMIC", "O-MIGRATION-KEEPS", "L-MIGRATION-DONE"], fixed_in: "never", since: "3.4.0",
+    }
+    /// KAFKA-20960: a controller without `zookeeper.metadata.migration.enable` finalises the migration when it is
+    /// elected, even if ZooKeeper-mode brokers remain. They get no more requests. Faultline's fix: it resigns.
+    FinalizedTooEarly = "MG09", "finalized-too-early", Kafka {
+        ticket: "KAFKA-20960", invariants: ["O-FINAL"], fixed_in: "never", since: "3.4.0",
+    }
+    /// KAFKA-16171: a deposed driver writes `/migration` after its successor has read the version. All writes of the
+    /// successor fail.
+    MigrationVersionRace = "MG10", "migration-version-race", Kafka {
+        ticket: "KAFKA-16171", invariants: ["L-DUAL-WRITE-RESUMES"], fixed_in: "3.6.2, 3.7.0", since: "3.4.0",
+    }
+    /// KAFKA-16667: a new driver only reads `/migration` after its claim, which does not fence a deposed driver's
+    /// write.
+    MigrationStaleRead = "MG11", "migration-stale-read", Kafka {
+        ticket: "KAFKA-16667", invariants: ["L-DUAL-WRITE-RESUMES"], fixed_in: "3.9.0", since: "3.4.0",
+    }
+    /// KAFKA-15552: the copy takes the block of producer ids in use for the next one, so its ids are given out twice.
+    ProducerIdsRepeated = "MG12", "producer-ids-repeated", Kafka {
+        ticket: "KAFKA-15552", invariants: ["O-MIGRATION-KEEPS"], fixed_in: "3.5.2, 3.6.1, 3.7.0", since: "3.4.0",
+    }
+    /// KAFKA-16563: after one ZooKeeper error at its start, a migration driver never initialises.
+    DriverStopsPolling = "MG13", "driver-stops-polling", Kafka {
+        ticket: "KAFKA-16563", invariants: ["L-MIGRATION-DONE", "L-DUAL-WRITE-RESUMES"], fixed_in: "3.7.1, 3.8.0", since: "3.4.0",
+    }
+    /// KAFKA-17506: a controller is elected while its driver reads `/migration` for the first time. The driver stays
+    /// inactive.
+    DriverMissesLeadership = "MG14", "driver-misses-leadership", Kafka {
+        ticket: "KAFKA-17506", invariants: ["L-MIGRATION-DONE", "L-DUAL-WRITE-RESUMES"], fixed_in: "3.7.2, 3.8.1, 3.9.0", since: "3.4.0",
+    }
+    /// KAFKA-15605: a ZooKeeper-mode broker that misses a topic's deletion keeps its logs, even after a KRaft
+    /// controller's full request.
+    HybridMissesDeletion = "MG15", "hybrid-misses-deletion", Kafka {
+        ticket: "KAFKA-15605, KAFKA-15799", invariants: ["O-NO-STRAY"], fixed_in: "3.6.1, 3.7.0", since: "3.4.0",
+    }
+    /// KAFKA-16180: a ZooKeeper-mode broker that misses a topic's re-creation keeps the old log, even after a KRaft
+    /// controller's full request.
+    StrayByName = "MG16", "stray-by-name", Kafka {
+        ticket: "KAFKA-16180", invariants: ["L-ISR-FULL", "O-NO-STRAY"], fixed_in: "3.6.2, 3.7.0", since: "3.6.1",
+    }
+    /// KAFKA-16120, KAFKA-16121: ZooKeeper-mode brokers ignore a KRaft controller's reassignment, which keeps the
+    /// leader epoch. Removed replicas keep their logs.
+    HybridReassignment = "MG17", "hybrid-reassignment", Kafka {
+        ticket: "KAFKA-16120, KAFKA-16121", invariants: ["L-REASSIGNMENT-DONE", "O-NO-STRAY"], fixed_in: "3.6.2, 3.7.0", since: "3.4.0",
+    }
+    /// KAFKA-16539: a broker that does not know of the KRaft controller yet writes a configuration to ZooKeeper after
+    /// the copy.
+    ConfigWriteUnfenced = "MG18", "config-write-unfenced", Kafka {
+        ticket: "KAFKA-16539", invariants: ["O-ONE-WRITER"], fixed_in: "3.7.1, 3.8.0", since: "3.4.0",
+    }
+    /// KAFKA-16463: a ZooKeeper-mode broker keeps the metadata log of an earlier migration, and cannot follow the new
+    /// quorum.
+    OldMetadataLogKept = "MG19", "old-metadata-log-kept", Kafka {
+        ticket: "KAFKA-16463", invariants: ["L-MIGRATION-DONE"], fixed_in: "3.7.1, 3.8.0", since: "3.4.0",
+    }
+    /// KAFKA-19480: if `/migration` exists without data, the migration driver never initialises.
+    EmptyMigrationNode = "MG20", "empty-migration-node", Kafka {
+        ticket: "KAFKA-19480", invariants: ["L-MIGRATION-DONE"], fixed_in: "3.9.2", since: "3.4.0",
+    }
+    /// KAFKA-17457: with an `inter.broker.protocol.version` below 3.6, the copy is not a transaction, and a failover
+    /// leaves a part of it in the metadata log. Later versions refuse to migrate such a cluster.
+    CopyWithoutTransaction = "MG21", "copy-without-transaction", Kafka {
+        ticket: "KAFKA-17457", invariants: ["O-COPY-ATOMIC"], fixed_in: "3.7.2, 3.8.1, 3.9.0", since: "3.4.0",
+    }
 }

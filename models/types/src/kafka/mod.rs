@@ -12,6 +12,7 @@ pub mod group;
 pub mod inter_broker_protocol;
 pub mod kraft;
 pub mod metrics;
+pub mod migration;
 pub mod profile;
 pub mod protocol;
 pub mod release;

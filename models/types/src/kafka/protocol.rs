@@ -11,6 +11,7 @@ use super::cleanup::messages::{
 use super::config::{Acks, Text};
 use super::group::messages::{CoordinatorRecord, GroupRequest, GroupResponse};
 use super::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer, RaftRequest, RaftResponse};
+use super::migration::KraftControl;
 use super::tools::{ToolRequest, ToolResponse};
 use super::transaction::messages::{StableRead, TxnRequest, TxnResponse, TxnSender};
 use super::transaction::{IsolationLevel, TxnPart};
@@ -138,6 +139,12 @@ crate::numbered! {
         DeleteRecords(Box<DeleteRecords>) = 31,
         /// Like [`Request::OffsetsForTimes`], for logs whose batches may have lost records.
         SearchTimestamps(Vec<TimestampSearch>) = 32,
+        /// Like [`Request::BrokerRegistration`], from a ZooKeeper-mode broker (`isMigratingZkBroker`).
+        #[serde(skip)]
+        ZkBrokerRegistration(BrokerRegistration) = 50,
+        /// KRaft controller to ZooKeeper-mode broker, during a migration.
+        #[serde(skip)]
+        KraftControl(Arc<KraftControl>) = 51,
     }
 }
 
@@ -758,7 +765,8 @@ impl Frame {
                 Request::Raft(r) => r.wire_size(),
                 Request::Admin(r) => r.wire_size(),
                 Request::Tool(r) => r.wire_size(),
-                Request::BrokerRegistration(_) => 200,
+                Request::BrokerRegistration(_) | Request::ZkBrokerRegistration(_) => 200,
+                Request::KraftControl(r) => r.wire_size(),
                 Request::BrokerHeartbeat(_) | Request::ApiVersions => 30,
             },
             Body::Response(response) => match response {

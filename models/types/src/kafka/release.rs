@@ -169,7 +169,7 @@ impl KafkaRelease {
     /// Returns this version's known bugs.
     pub fn defects(self) -> Defects {
         let known = Defects::of_release(System::Kafka, self.0);
-        known.iter().filter(|defect| !needs_kraft(*defect)).collect()
+        known.iter().filter(|defect| !needs_kraft(*defect) && !super::migration::is_migration_bug(*defect)).collect()
     }
 
     /// Returns the ZooKeeper version bundled with this version and with distributions based on it.

@@ -1027,6 +1027,11 @@ observations! {
             /// The preferred read replica.
             replica: BrokerId,
         } = 140,
+        /// An event of a migration from ZooKeeper to KRaft.
+        Migration {
+            /// The event.
+            event: crate::kafka::migration::MigrationEvent,
+        } = 240,
     }
 
     /// Users' own programs.

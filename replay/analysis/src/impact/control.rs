@@ -57,7 +57,23 @@ impl Control {
     /// Handles an observation. `state` must already include it.
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
         let process = seen.process;
-        if !self.log.observe(seen).is_empty() {
+        // In a migration, only the store that the controller uses can stall the metadata.
+        let is_of_other_store = match seen.what {
+            Observation::MetadataCommitted { .. } | Observation::QuorumRole { .. } => !state.is_kraft(),
+            Observation::ZkRole { .. } => state.is_kraft(),
+            _ => false,
+        };
+        let has_grown = !self.log.observe(seen).is_empty();
+        if state.migration.is_some() {
+            if is_of_other_store {
+                return;
+            }
+            if matches!(seen.what, Observation::ControllerBegin { .. }) {
+                self.committed = seen.at;
+                self.end_stall(seen.at);
+            }
+        }
+        if has_grown {
             self.committed = seen.at;
             self.end_stall(seen.at);
         }
@@ -170,6 +186,16 @@ impl Control {
 }
 
 fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> Cause {
+    let is_broker = |process| state.identity(process).is_some();
+    if is_broker(stale) != is_broker(new) {
+        let why = match is_broker(stale) {
+            true => "had not yet learned that a KRaft controller had claimed /controller",
+            false => "does not watch /controller, which had been deleted",
+        };
+        let text =
+            format!("{} {why}, and still acted as controller when {} took over.", state.name(stale), state.name(new));
+        return Cause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text);
+    }
     let has_quorum = match state.is_kraft() {
         true => state.votes(stale) >= state.majority(),
         false => Diagnosis::new(state).has_session(stale),

@@ -14,6 +14,7 @@ use super::cause::{Cause, CauseId, Symptom};
 use super::commitment::Commitment;
 use super::diagnosis::Diagnosis;
 use super::faults::kinds_behind;
+use super::migration::Hazard;
 use super::obstacle::Obstacle;
 use super::operations::StepName;
 use super::state::{Absence, Lowered, State};
@@ -67,6 +68,8 @@ struct Election {
     min_isr: usize,
     /// The effect of a step that had left the partition without a leader.
     obstacle: Option<Obstacle>,
+    /// Whether it follows a rollback at which ZooKeeper lacked the partition's leader epoch.
+    is_after_rollback: bool,
 }
 
 /// Lost records with the same causes.
@@ -135,6 +138,7 @@ impl LossCauses {
                         allows_unclean,
                         min_isr: state.min_isr(*partition).value,
                         obstacle: known.obstacle.clone(),
+                        is_after_rollback: state.migration.as_ref().is_some_and(|it| it.behind.contains(partition)),
                     };
                     if self.has_seen_acknowledgements && !self.has_seen_logs {
                         self.suspect.entry(*partition).or_default().push(election.clone());
@@ -280,6 +284,7 @@ fn classify(record: &Acknowledged, election: Option<&Election>, is_leader_gone: 
     match election {
         None if is_leader_gone => ids.push(CauseId::ReplicasLost),
         None => {}
+        Some(election) if election.is_after_rollback && !election.was_in_isr => ids.push(CauseId::IncompleteLeader),
         Some(election) => {
             // The acknowledgement of a leader that succeeds itself can arrive after its crash.
             let is_own =
@@ -324,6 +329,10 @@ fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String,
     let election = election?;
     let (new, old) = (state.name(election.leader), state.name(election.previous));
     Some(match id {
+        CauseId::IncompleteLeader if election.is_after_rollback => {
+            let hazard = Hazard::RolledBackBehind { partition: Some(bucket.partition) };
+            (format!("{} It made {new} leader without the records of {old}.", hazard.text(state)), hazard.fix())
+        }
         CauseId::ManualElection => (
             format!(
                 "{new} was not in the ISR of {partition}, and {} made it leader without the records of {old}.",

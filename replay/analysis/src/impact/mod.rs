@@ -23,6 +23,7 @@ mod halts;
 mod handover;
 mod libraries;
 mod loss;
+mod migration;
 mod mirrors;
 mod obstacle;
 mod operations;

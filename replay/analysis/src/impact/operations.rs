@@ -17,7 +17,8 @@ use crate::timeline::metadata::{Change, Metadata, is_step};
 pub(super) type StepName = Arc<str>;
 
 /// Kinds of step that stop and start nodes one at a time.
-pub(super) const ROLLS: &[&str] = &["rolling-restart", "rolling-upgrade", "finalize-upgrade"];
+pub(super) const ROLLS: &[&str] =
+    &["rolling-restart", "rolling-upgrade", "finalize-upgrade", "migrate", "roll-back-migration"];
 /// Kinds of step that move replicas.
 const MOVES: &[&str] = &["reassign", "decommission-broker"];
 

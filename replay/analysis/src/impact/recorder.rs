@@ -526,6 +526,10 @@ impl Cluster {
         let (losses, loss_causes) = self.losses.finish(self.metrics.losses(), self.id, state);
         causes.extend(self.halts.cause(now, checks, state));
         causes.extend(self.followers.cause(now, checks, state));
+        if let Some((report, first)) = in_order(checks).first() {
+            let chain = Diagnosis::new(state).migration_violation(report.law);
+            causes.extend(chain.map(|chain| chain.cause(Symptom::Violation, first.at, state)));
+        }
         impact.losses.extend(losses);
         impact.reread_records += self.reads.reread();
         let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), state);

@@ -1,5 +1,6 @@
 //! The current state of one cluster, as far as a diagnosis needs it.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use faultline_scenario::Scenario;
@@ -17,10 +18,13 @@ use faultline_types::time::{Instant, Span};
 
 use super::Replication;
 use super::faults::{self, Fault, Faults};
+use super::migration::Migration;
 use super::obstacle::Obstacle;
 use super::operations::{Identity, Operations, StepName};
 use crate::timeline::metadata::{Change, is_step};
+use crate::timeline::migration::Succession;
 use crate::timeline::topics::TopicNames;
+use faultline_types::kafka::migration::MigrationEvent;
 
 /// Processes, connectivity, voters and partitions.
 #[derive(Clone, Debug)]
@@ -58,7 +62,9 @@ pub(super) struct State {
     pub(super) controller: Option<ProcessId>,
     /// The same, even if it is no longer active.
     pub(super) last_controller: Option<ProcessId>,
-    controller_epoch: i32,
+    succession: Succession,
+    /// Present if the cluster migrates from ZooKeeper to KRaft.
+    pub(super) migration: Option<Box<Migration>>,
     /// The time of each producer's last acknowledgement from each leader.
     pub(super) last_acks: ChunkedMap<(ProcessId, ProcessId), Instant>,
     /// MirrorMaker workers with a failed task, and its error.
@@ -124,7 +130,7 @@ pub(super) struct Partition {
     pub(super) replicas: ChunkedSet<ProcessId>,
     /// The leader of the highest epoch, even if it has failed since.
     pub(super) leader: Option<ProcessId>,
-    epoch: i32,
+    pub(super) epoch: i32,
     /// The previous leader, and the moment at which it was replaced.
     pub(super) replaced: Option<(ProcessId, Instant)>,
     /// The ISR as that leader sees it, pending additions included.
@@ -163,9 +169,11 @@ impl State {
         let initial = scenario.cluster.kafka.quorum.as_ref().and_then(|quorum| quorum.initial.as_ref());
         let controllers = deployment.controllers().filter(|(id, _)| initial.is_none_or(|ids| ids.contains(id)));
         let zookeepers = deployment.zookeepers().map(|(_, process)| process);
+        let migrates = scenario.cluster.kafka.migrates();
         let standby = scenario.cluster.kafka.brokers.iter().filter(|broker| broker.stands_by);
         Self {
-            voters: zookeepers.chain(controllers.map(|(_, process)| process)).collect(),
+            voters: zookeepers.chain(controllers.map(|(_, process)| process).filter(|_| !migrates)).collect(),
+            migration: migrates.then(Box::default),
             topics: TopicNames::of(&scenario),
             operations: Operations::default(),
             brokers: deployment.brokers().collect(),
@@ -192,7 +200,7 @@ impl State {
             without_vote: ChunkedSet::new(),
             zookeeper_leader: None,
             controller: None,
-            controller_epoch: -1,
+            succession: Succession::default(),
             partitions: ChunkedMap::new(),
             real_acks: ChunkedMap::new(),
         }
@@ -211,7 +219,14 @@ impl State {
 
     fn update(&mut self, seen: &Observed) {
         let process = seen.process;
+        self.migration.iter_mut().for_each(|migration| migration.observe(seen));
+        if self.succession.observe(seen) {
+            self.on_elected(process);
+        }
         match &seen.what {
+            Observation::Migration { event: MigrationEvent::QuorumRemoved } => {
+                self.partitions.values_mut().for_each(|known| known.epoch = -1);
+            }
             Observation::FaultBegin { name, .. } if is_step(name) => self.last_fault = Some(self.now),
             Observation::FaultBegin { fault, name, text, scope } => {
                 let active =
@@ -239,10 +254,6 @@ impl State {
             }
             Observation::ZkRole { role: ZkRole::Leading, .. } => self.zookeeper_leader = Some(process),
             Observation::ZkRole { .. } => _ = self.zookeeper_leader.take_if(|leader| *leader == process),
-            Observation::ControllerBegin { epoch } if *epoch >= self.controller_epoch => {
-                (self.controller, self.controller_epoch) = (Some(process), *epoch);
-                self.last_controller = Some(process);
-            }
             Observation::ActiveController { active: false } => _ = self.controller.take_if(|it| *it == process),
             Observation::QuorumDiskReplaced { votes: false } => _ = self.without_vote.insert(process),
             Observation::MetadataCommitted { records, .. } => {
@@ -321,7 +332,14 @@ impl State {
     pub(super) fn session_timeout(&self) -> Span {
         let kafka = &self.scenario.cluster.kafka;
         let of_brokers = || kafka.brokers.iter().map(|it| it.config.zookeeper_session_timeout_ms).max().unwrap_or(0);
-        Span::from_ms(kafka.quorum.as_ref().map_or_else(of_brokers, |it| it.config.session_timeout_ms).into())
+        Span::from_ms(
+            kafka
+                .quorum
+                .as_ref()
+                .filter(|_| self.is_kraft())
+                .map_or_else(of_brokers, |it| it.config.session_timeout_ms)
+                .into(),
+        )
     }
 
     pub(super) fn acks(&self, producer: ProcessId) -> Acks {
@@ -384,6 +402,17 @@ impl State {
         self.withholding.remove(&process);
         self.zookeeper_leader.take_if(|leader| *leader == process);
         self.controller.take_if(|controller| *controller == process);
+    }
+
+    fn on_elected(&mut self, controller: ProcessId) {
+        (self.controller, self.last_controller) = (Some(controller), Some(controller));
+        if let Some(migration) = self.migration.as_mut().filter(|it| it.is_kraft() != self.succession.is_kraft()) {
+            migration.switches.push(self.now);
+            self.voters = match self.is_kraft() {
+                true => self.deployment.controllers().map(|(_, process)| process).collect(),
+                false => self.deployment.zookeepers().map(|(_, process)| process).collect(),
+            };
+        }
     }
 
     fn on_voters(&mut self, ids: &[BrokerId]) {
@@ -599,7 +628,16 @@ impl State {
     }
 
     pub(super) fn is_kraft(&self) -> bool {
-        self.scenario.cluster.kafka.quorum.is_some()
+        self.migration.as_ref().map_or(self.scenario.cluster.kafka.quorum.is_some(), |it| it.is_kraft())
+    }
+
+    /// Returns the state with the kind of controller that led at `at`, for describing that moment.
+    pub(super) fn as_of(&self, at: Instant) -> Cow<'_, Self> {
+        let mut state = Cow::Borrowed(self);
+        if self.migration.as_ref().is_some_and(|it| it.switches.last().is_some_and(|last| *last > at)) {
+            state.to_mut().migration.iter_mut().for_each(|it| it.switches.retain(|switch| *switch <= at));
+        }
+        state
     }
 
     fn is_broker(&self, process: ProcessId) -> bool {

@@ -155,6 +155,11 @@ fn timeout(step: &StepResult, state: &State) -> (String, String) {
              take effect, so check before repeating it."
         )
     };
+    if let Some(chain) =
+        diagnosis.stalled_migration().filter(|_| matches!(&*step.kind, "migrate" | "roll-back-migration"))
+    {
+        return (chain.text(state), chain.reason.fix(state).unwrap_or_default());
+    }
     if let Some(reason) = diagnosis.admin() {
         return (reason.text(state), repeat("the admin client can reach a working metadata quorum"));
     }
@@ -204,6 +209,10 @@ fn rejection(kind: &str) -> (&'static str, &'static str) {
             "A topic needs enough live brokers and a free name. In ZooKeeper mode the name stays taken until every \
              replica has confirmed the deletion.",
             "Create the topic later, once every broker that held it is reachable.",
+        ),
+        "roll-back-migration" => (
+            "A rollback needs a migration that has begun, and that no controller has finalised.",
+            "Roll back before the controllers are restarted without zookeeper.metadata.migration.enable.",
         ),
         "delete-topic" => ("Only an existing topic can be deleted.", "Remove the step, or create the topic first."),
         "finalize-upgrade" => (

@@ -20,6 +20,7 @@ pub const REASSIGN: &str = "Reassign the partition evenly over the sites.";
 
 impl Reason {
     pub(super) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> Cause {
+        let state = &state.as_of(at);
         Cause { fix: self.fix(state), ..Cause::new(self.id(), explains, at, self.text(state)) }
     }
 
@@ -52,6 +53,7 @@ impl Reason {
             Self::SourceUnreachable { .. } | Self::StaleSource { .. } => CauseId::FetchSource,
             Self::StaleFollower { .. } => CauseId::StaleFollower,
             Self::Operation(obstacle) => obstacle.id(),
+            Self::Migration(hazard) => hazard.id(),
             Self::HighWatermark { .. }
             | Self::DepartedFollower { .. }
             | Self::RestartedFollower { .. }
@@ -282,6 +284,7 @@ impl Reason {
                 absent(absence.as_ref(), &format!("was cut off from the leader or {quorum}"))
             ),
             Self::Operation(obstacle) => obstacle.text(state),
+            Self::Migration(hazard) => hazard.text(state),
             Self::StaleSource { consumer, source } => format!(
                 "{} kept fetching from {}, which did not know that it had lost the leadership, and received no new records.",
                 name(consumer),
@@ -364,6 +367,7 @@ impl Reason {
             Self::StaleFollower { .. } => "Alert on consumer lag, since no error is raised.".to_owned(),
             Self::Transaction { blocker, .. } => blocker.fix(state)?,
             Self::Operation(obstacle) => obstacle.fix().to_owned(),
+            Self::Migration(hazard) => hazard.fix().to_owned(),
             _ => return None,
         })
     }

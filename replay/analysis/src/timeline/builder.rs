@@ -23,6 +23,7 @@ use super::faults::ActiveFaults;
 use super::groups::GroupTimeline;
 use super::guests::GuestLines;
 use super::metadata::{Change, Metadata, is_step};
+use super::migration;
 use super::names::Names;
 use super::operations::OperationTimeline;
 use super::sessions::SessionFigures;
@@ -207,6 +208,14 @@ impl Timeline {
                 self.show(seen);
             }
             Observation::Guest { report } if self.guests.shows(process, report) => self.show(seen),
+            Observation::Migration { event } => {
+                if migration::is_rollback(seen) {
+                    self.isr.values_mut().for_each(|(epoch, _)| *epoch = -1);
+                }
+                if migration::text("", event).is_some() {
+                    self.show(seen);
+                }
+            }
             what if has_own_line(what) => self.show(seen),
             _ => self.observe_data(seen),
         }

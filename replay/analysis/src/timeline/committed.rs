@@ -1,6 +1,7 @@
 //! The reader of the committed KRaft metadata log.
 
 use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::migration::MigrationEvent;
 use faultline_types::observation::{Observation, Observed, QuorumRole};
 
 /// Reads each committed record of one cluster once, although every controller reports it.
@@ -21,6 +22,7 @@ impl CommittedLog {
             }
             // A quorum that has lost its disks starts over at a lower offset.
             Observation::QuorumRole { role: QuorumRole::Leader, end, .. } => self.end = self.end.min(*end),
+            Observation::Migration { event: MigrationEvent::QuorumCreated } => self.end = 0,
             _ => {}
         }
         &[]

@@ -15,6 +15,8 @@ use faultline_types::zk::protocol::TxnBody;
 use serde::Serialize;
 
 use super::committed::CommittedLog;
+use super::migration::Succession;
+use faultline_types::kafka::migration::MigrationState;
 
 /// Returns whether the `name` of a `FaultBegin` is that of an operator's step.
 pub fn is_step(name: &str) -> bool {
@@ -64,6 +66,7 @@ pub struct Metadata {
     /// Whether a step has begun, or a real admin client has operated the cluster. Earlier changes only set up the cluster.
     is_operated: bool,
     log: CommittedLog,
+    succession: Succession,
     /// Every server reports each transaction, and only the first report counts.
     last_zxid: Zxid,
     assignments: BTreeMap<TopicPartition, Assignment>,
@@ -79,7 +82,11 @@ impl Metadata {
     /// Handles an observation and returns the changes that it commits. There are none before an operator's first step.
     pub fn observe(&mut self, seen: &Observed) -> Vec<Change> {
         let mut changes = Vec::new();
-        if let records @ [_, ..] = self.log.observe(seen) {
+        self.succession.observe(seen);
+        // A migration's copy changes nothing, and neither does its dual write.
+        if let records @ [_, ..] = self.log.observe(seen)
+            && !records.contains(&Record::Migration(MigrationState::Migration))
+        {
             self.on_records(records, &mut changes);
         }
         match &seen.what {
@@ -89,7 +96,9 @@ impl Metadata {
             }
             Observation::ZkApply { txn, .. } if txn.zxid > self.last_zxid => {
                 self.last_zxid = txn.zxid;
-                self.on_transaction(&txn.body, &mut changes);
+                if !self.succession.is_kraft() {
+                    self.on_transaction(&txn.body, &mut changes);
+                }
             }
             Observation::LogCreated { partition, .. } if !self.deleted.contains(&partition.topic) => {
                 if let Some(logs) = self.new_logs.get_mut(&partition.topic) {

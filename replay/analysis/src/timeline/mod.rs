@@ -8,6 +8,7 @@ pub mod groups;
 pub mod guests;
 pub mod metadata;
 pub mod metrics;
+pub mod migration;
 pub mod mirrors;
 pub mod names;
 pub mod per_cluster;

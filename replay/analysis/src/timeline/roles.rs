@@ -10,10 +10,13 @@ use faultline_types::guest::Report;
 use faultline_types::id::{BrokerId, HostId, ProcessId, TopicId, TopicPartition};
 use faultline_types::observation::{Observation, Observed, ZkRole};
 
+use super::migration::{Succession, is_rollback};
+
 /// The observed holder of each role.
 #[derive(Clone, Debug, Default)]
 pub struct Roles {
     controller: Option<(i32, ProcessId)>,
+    succession: Succession,
     zookeeper_leader: Option<(u32, ProcessId)>,
     leaders: ChunkedMap<TopicPartition, (i32, ProcessId)>,
     /// The incarnations of partitions that were created again. Each starts its leader epochs anew.
@@ -27,10 +30,15 @@ pub struct Roles {
 impl Roles {
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
+        let is_elected = self.succession.observe(seen);
         match seen.what {
-            Observation::ControllerBegin { epoch } if self.controller.is_none_or(|(newest, _)| epoch >= newest) => {
+            // An assigned role stays.
+            Observation::ControllerBegin { epoch }
+                if is_elected && self.controller.is_none_or(|(it, _)| it != i32::MAX) =>
+            {
                 self.controller = Some((epoch, seen.process));
             }
+            _ if is_rollback(seen) => self.leaders.values_mut().for_each(|(epoch, _)| *epoch = -1),
             Observation::ZkRole { role: ZkRole::Leading, epoch, .. }
                 if self.zookeeper_leader.is_none_or(|(newest, _)| epoch >= newest) =>
             {

@@ -375,6 +375,7 @@ fn controller(who: &str, what: &Observation) -> Option<(&'static str, String)> {
             let reached = many(u64::from(*reached), "server");
             return Some(("monitor", format!("ActiveControllerCount seen from {site} is {sum} ({reached} reachable)")));
         }
+        Observation::Migration { event } => return Some(("migration", super::migration::text(who, event)?)),
         Observation::ControllerBegin { epoch } => format!("{who} is elected, epoch {epoch}"),
         Observation::ControllerReady { epoch } => format!("{who} has taken over, epoch {epoch}"),
         Observation::QuorumRole { epoch, .. } => {

@@ -493,6 +493,7 @@ pub(super) fn checker_config(scenario: &Scenario, deployment: &Deployment, start
             && match process.kind {
                 ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. } | ProcessKind::Guest(_) => false,
                 ProcessKind::Broker { broker } => scenario.cluster.kafka.broker(broker).is_none_or(|it| !it.stands_by),
+                ProcessKind::Controller { .. } => !scenario.cluster.kafka.migrates(),
                 // With a standby, the consumers run in either cluster.
                 ProcessKind::Consumer { .. } => {
                     !scenario.workload.stands_by && scenario.others.iter().all(|it| !it.workload.stands_by)
@@ -551,6 +552,9 @@ pub(super) fn checker_config(scenario: &Scenario, deployment: &Deployment, start
         replica_lag: Span::from_ms(lag.into()),
         broker_start_up: scenario.broker_start_up.map_or(Span::ZERO, |(_, longest)| longest),
         session_timeout: match &scenario.cluster.kafka.quorum {
+            Some(quorum) if scenario.cluster.kafka.migrates() => {
+                quorum.config.session_timeout().max(zookeeper.negotiate(session))
+            }
             Some(quorum) => quorum.config.session_timeout(),
             None => zookeeper.negotiate(session),
         },

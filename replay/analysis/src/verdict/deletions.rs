@@ -4,6 +4,7 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ProcessId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::migration::MigrationEvent;
 use faultline_types::kafka::znode;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::zk::protocol::TxnBody;
@@ -11,8 +12,8 @@ use faultline_types::zk::protocol::TxnBody;
 /// The deleted incarnations of topics.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Deletions {
-    /// The zxid or metadata offset of the last deletion. Every server reports each one.
-    last: u64,
+    /// The zxid and the metadata offset of the last deletion. Every server reports each one.
+    last: [u64; 2],
     /// The deleted ids of each topic.
     deleted: ChunkedMap<Topic, ChunkedSet<TopicId>>,
     /// The topic id of each log that is not from the topic's first incarnation.
@@ -29,16 +30,21 @@ impl Deletions {
                 }
                 return Vec::new();
             }
+            Observation::Migration { event: MigrationEvent::QuorumCreated } => {
+                self.last[1] = 0;
+                return Vec::new();
+            }
             Observation::ZkApply { txn, .. } => (txn.zxid.0, marked(&txn.body).into_iter().collect()),
             Observation::MetadataCommitted { base_offset, records, .. } => {
                 (*base_offset, records.iter().filter_map(removed).collect())
             }
             _ => return Vec::new(),
         };
-        if topics.is_empty() || position <= self.last {
+        let last = &mut self.last[usize::from(matches!(seen.what, Observation::MetadataCommitted { .. }))];
+        if topics.is_empty() || position <= *last {
             return Vec::new();
         }
-        self.last = position;
+        *last = position;
         for &topic in &topics {
             let ids = self.logs.iter().filter(|((partition, _), _)| partition.topic == topic).map(|(_, id)| *id);
             self.deleted.entry(topic).or_default().extend(ids.chain([TopicId::FIRST]));

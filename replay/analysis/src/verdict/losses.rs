@@ -28,6 +28,7 @@ use super::deletions::Deletions;
 use super::fates::{Dropped, Fates};
 use super::ledger::Ledger;
 use crate::timeline::faults::ActiveFaults;
+use crate::timeline::migration::is_rollback;
 
 /// The replicas' logs and the acknowledged records.
 #[derive(Clone, Debug, Default)]
@@ -170,6 +171,11 @@ impl Losses {
             Observation::SendOk { partition, value, offset, .. }
                 if self.deletions.affects(partition.topic)
                     && !self.partitions.get(*partition).is_some_and(|known| known.may_hold(*value, *offset)) => {}
+            Observation::Migration { .. } if is_rollback(seen) => {
+                for partition in self.partitions.keys().collect::<Vec<_>>() {
+                    self.partitions.get_or_default(partition).leader.iter_mut().for_each(|(epoch, _)| *epoch = -1);
+                }
+            }
             Observation::LogDeleted { partition, .. } => {
                 self.partitions.get_or_default(*partition).on_deleted(seen.process);
             }

@@ -233,7 +233,7 @@ impl PhasedChecker {
 /// Returns the invariants that do not apply to a cluster, so that they do not count as unchecked.
 fn absent(scenario: &Scenario) -> Vec<Invariant> {
     let has_steps = Schedule::draw(scenario, 0).faults.iter().any(|timed| timed.fault.operation().is_some());
-    let is_kraft = scenario.cluster.kafka.quorum.is_some();
+    let is_kraft = scenario.cluster.kafka.is_kraft();
     let applies = |invariant| match (Family::of(invariant), invariant) {
         (Family::ZooKeeper, _) | (_, Invariant::ZkQuorum) => !is_kraft,
         (Family::Quorum, _) => is_kraft,

@@ -25,7 +25,7 @@ pub fn disturbed(scenario: &Scenario) -> Vec<Scenario> {
     let clients = clients.chain(scenario.workload.sessions.iter().map(|group| group.host));
     let host = if scenario.cluster.has_kafka() { Some(scenario.workload.admin) } else { clients.min() };
     let Some(host) = host else { return Vec::new() };
-    if scenario.cluster.kafka.quorum.is_some() {
+    if scenario.cluster.kafka.is_kraft() {
         return with_readers(scenario, host);
     }
     let servers = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();

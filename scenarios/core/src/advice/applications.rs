@@ -96,7 +96,7 @@ fn old_protocol(kafka: &Kafka, transactions: &Transactions, config: &ProducerCon
     }
     let upgrade = "run kafka-features.sh upgrade --feature transaction.version=2";
     let of_cluster = (kafka.transaction_version() == TxnVersion::V1).then(|| {
-        match kafka.quorum.is_some() && kafka.kraft_release().rules().transaction_v2 {
+        match kafka.is_kraft() && kafka.kraft_release().rules().transaction_v2 {
             true => upgrade.to_owned(),
             false => format!("upgrade to Kafka 4.0 or later, and {upgrade}"),
         }
@@ -121,7 +121,7 @@ fn old_protocol(kafka: &Kafka, transactions: &Transactions, config: &ProducerCon
 
 fn no_verification(kafka: &Kafka, transactions: &Transactions, config: &ProducerConfig) -> Option<Risk> {
     const OPTION: &str = "transaction.partition.verification.enable";
-    let is_too_old = kafka.quorum.is_none() && kafka.release().is_some_and(|release| !release.has("3.6.0"));
+    let is_too_old = !kafka.is_kraft() && kafka.release().is_some_and(|release| !release.has("3.6.0"));
     let is_off = kafka.brokers.iter().any(|broker| !broker.config.transaction_partition_verification_enable);
     ((is_too_old || is_off) && kafka.transaction_version_of(transactions, config) == TxnVersion::V1).then(|| Risk {
         id: "no-verification",

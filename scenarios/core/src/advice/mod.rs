@@ -55,7 +55,7 @@ pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
             ));
         }
     }
-    let Some(quorum) = &kafka.quorum else { return warnings };
+    let Some(quorum) = kafka.kraft_quorum() else { return warnings };
     warnings.extend(quorum.misplaced.iter().map(ToString::to_string));
     let release = kafka.kraft_release();
     let defaults = kafka.broker_defaults().values();

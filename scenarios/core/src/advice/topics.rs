@@ -23,7 +23,7 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<String> {
              there. Raise it to get the configured durability."
         )
     });
-    let ignores_unclean = kafka.quorum.is_some() && !kafka.kraft_release().rules().unclean_elections;
+    let ignores_unclean = kafka.is_kraft() && !kafka.kraft_release().rules().unclean_elections;
     let asks_unclean = |topic: &TopicSpec| {
         topic.properties.contains_key(UNCLEAN_ELECTION) && config(topic).unclean_leader_election_enable
     };

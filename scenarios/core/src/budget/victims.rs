@@ -151,7 +151,7 @@ impl<'a> Servers<'a> {
             // Raft and Zab assume that a voter keeps its disk.
             Fault::LoseDisk { .. } => is_broker(process) && !is_combined,
             Fault::AuthFailed { .. } => {
-                is_broker(process) && self.scenario.seen_from(process.cluster).cluster.kafka.quorum.is_none()
+                is_broker(process) && !self.scenario.seen_from(process.cluster).cluster.kafka.is_kraft()
             }
             Fault::DamageIndexes { .. } => is_broker(process),
             // A fault of a combined node's broker hits its controller too.

@@ -115,7 +115,7 @@ impl<'a> CompoundFault<'a> {
             // Replace a role with a broker id, since the role may move to another broker before the compound fault
             // ends.
             ProcessSelector::Controller => self.random_broker(),
-            ProcessSelector::LeaderOf(_) if self.scenario.cluster.kafka.quorum.is_some() => self.random_broker(),
+            ProcessSelector::LeaderOf(_) if self.scenario.cluster.kafka.is_kraft() => self.random_broker(),
             broker => broker,
         };
         let route = self.to_ensemble(broker);

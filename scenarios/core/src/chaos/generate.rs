@@ -166,7 +166,7 @@ impl ChaosProfile {
             ChaosKind::DamageIndexes => Fault::DamageIndexes { process: targeting.broker(random) },
             // In KRaft mode, only brokers lose their disks. Raft assumes that voters keep their data, so erasing a
             // voter's disk would reveal nothing about Kafka.
-            ChaosKind::LoseDisk if scenario.cluster.kafka.quorum.is_some() => {
+            ChaosKind::LoseDisk if scenario.cluster.kafka.is_kraft() => {
                 Fault::LoseDisk { process: targeting.broker(random) }
             }
             ChaosKind::LoseDisk => Fault::LoseDisk { process: server(random) },

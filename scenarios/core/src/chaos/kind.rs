@@ -276,11 +276,11 @@ impl Needs {
             Self::Sites => (scenario.topology.sites.len() < 2).then_some(sites),
             Self::Kafka | Self::ZooKeeper if !scenario.cluster.has_kafka() => Some(brokers),
             Self::Kafka => None,
-            Self::ZooKeeper => scenario.cluster.kafka.quorum.is_some().then_some(zookeeper),
+            Self::ZooKeeper => scenario.cluster.kafka.is_kraft().then_some(zookeeper),
             Self::Disks => scenario.deployment().combined().next().is_some().then_some(disks),
             Self::Voters => kafka.quorum.as_ref().is_none_or(|quorum| quorum.initial.is_none()).then_some(voters),
             Self::Upgrade => {
-                let has_it = kafka.quorum.as_ref().is_some_and(|quorum| quorum.initial.is_none());
+                let has_it = kafka.kraft_quorum().is_some_and(|quorum| quorum.initial.is_none());
                 (!has_it || !kafka.kraft_release().rules().upgrades_version).then_some(upgrade)
             }
             Self::Mirrors => scenario.mirrors.is_empty().then_some(mirror),

@@ -75,7 +75,7 @@ impl<'a> Targeting<'a> {
     /// Returns the broker whose loss hurts most: the controller in ZooKeeper mode, and a partition leader in KRaft
     /// mode.
     fn busiest(&self, random: &mut Random) -> ProcessSelector {
-        if self.scenario.cluster.kafka.quorum.is_none() {
+        if !self.scenario.cluster.kafka.is_kraft() {
             return ProcessSelector::Controller;
         }
         let partitions: Vec<_> = self.scenario.workload.all_partitions().collect();

@@ -4,6 +4,7 @@
 //! steps in order, so a step starts at its time or when the previous one has finished, whichever is later. [`table`]
 //! has their names and fields in scenario files.
 
+pub mod migration;
 pub mod table;
 mod text;
 
@@ -12,6 +13,8 @@ use faultline_types::kafka::admin::ElectionType;
 use faultline_types::kafka::dynamic_config::{Properties, PropertyChanges, Resource};
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
+
+use self::migration::MigrationStep;
 
 /// Default time limit of each wait in a step.
 pub const DEFAULT_TIMEOUT: Span = Span::from_secs(300);
@@ -141,6 +144,8 @@ pub enum Operation {
         /// The new log start offset; `None` means the high watermark.
         offset: Option<u64>,
     },
+    /// Migrates from ZooKeeper to KRaft up to a phase, or rolls the migration back.
+    Migrate(MigrationStep),
 }
 
 /// A rolling restart or upgrade.
@@ -250,6 +255,8 @@ impl Operation {
             Self::Roll(_) => "rolling-upgrade",
             Self::FinalizeUpgrade { .. } => "finalize-upgrade",
             Self::Wait { .. } => "wait",
+            Self::Migrate(step) if step.goal.is_rollback() => MigrationStep::ROLL_BACK,
+            Self::Migrate(_) => MigrationStep::MIGRATE,
         }
     }
 }

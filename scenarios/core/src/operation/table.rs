@@ -1,6 +1,7 @@
 //! The steps of scenario files: names, fields and descriptions. The manual's table of steps and the JSON Schema are
 //! generated from it.
 
+use super::migration::{Goal, MigrationStep, Mistake};
 use super::{Condition, Operation};
 use crate::fault::{Param, Value, named};
 use crate::yaml::StepFields;
@@ -170,6 +171,31 @@ impl StepKind {
             does: "Raises `metadata.version` (KRaft), or rolls the brokers with a new \
                    `inter.broker.protocol.version` (ZooKeeper), by default to the last upgrade's version",
             read: |step| Some(Operation::FinalizeUpgrade { version: step.version(false), timeout: step.timeout() }),
+        },
+        Self {
+            word: MigrationStep::MIGRATE,
+            params: &[
+                param("to", Value::Words(|| named(Goal::FORWARD))),
+                NODES,
+                param("mistakes", Value::List(&Value::Words(|| named(Mistake::FORWARD)))),
+                TIMEOUT,
+                GRACE,
+            ],
+            does: "Migrates from ZooKeeper to KRaft, through every phase up `to` `quorum`, `dual-write`, `kraft-brokers` \
+                   or `finalized` (the default). `nodes` limits the last rolling restart",
+            read: |step| step.migration(Goal::FORWARD, Mistake::FORWARD),
+        },
+        Self {
+            word: MigrationStep::ROLL_BACK,
+            params: &[
+                param("to", Value::Words(|| named(Goal::BACKWARD))),
+                NODES,
+                param("mistakes", Value::List(&Value::Words(|| named(Mistake::BACKWARD)))),
+                TIMEOUT,
+                GRACE,
+            ],
+            does: "Rolls a migration back `to` `dual-write`, `zookeeper-controller` or `zookeeper` (the default)",
+            read: |step| step.migration(Goal::BACKWARD, Mistake::BACKWARD),
         },
         Self {
             word: "wait",

@@ -58,6 +58,7 @@ impl Operation {
             }
             Self::DeleteTopic { topic } => format!("delete {}", workload.topic_name(*topic)),
             Self::CreateTopic { topic } => format!("create {}", workload.topic_name(*topic)),
+            Self::Migrate(step) => step.text(),
             Self::Roll(roll) => roll.text(),
             Self::FinalizeUpgrade { version: Some(version), .. } => format!("finalize the upgrade to {version}"),
             Self::FinalizeUpgrade { version: None, .. } => "finalize the upgrade".to_owned(),
@@ -92,7 +93,7 @@ impl Partitions {
 }
 
 /// Returns `broker 1` or `brokers 1, 2`.
-fn counted(noun: &str, ids: &[BrokerId]) -> String {
+pub(super) fn counted(noun: &str, ids: &[BrokerId]) -> String {
     let list: Vec<String> = ids.iter().map(ToString::to_string).collect();
     format!("{noun}{} {}", if ids.len() == 1 { "" } else { "s" }, list.join(", "))
 }

@@ -232,9 +232,10 @@ impl Renumbering {
                 quorum.bootstrap.take_if(|bootstrap| bootstrap.is_empty());
                 !quorum.controllers.is_empty() && quorum.initial.as_ref().is_none_or(|initial| !initial.is_empty())
             }
-            None => scenario.cluster.zookeeper.servers.is_empty() == before.zookeeper.servers.is_empty(),
+            None => true,
         };
-        if !keeps_metadata || scenario.cluster.has_kafka() != before.has_kafka() {
+        let keeps_ensemble = scenario.cluster.zookeeper.servers.is_empty() == before.zookeeper.servers.is_empty();
+        if !keeps_metadata || !keeps_ensemble || scenario.cluster.has_kafka() != before.has_kafka() {
             return None;
         }
         self.drop_clients(scenario, deployment);

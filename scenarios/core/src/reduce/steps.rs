@@ -4,6 +4,7 @@ use faultline_types::id::{BrokerId, Topic};
 use faultline_types::kafka::dynamic_config::Resource;
 
 use crate::fault::Fault;
+use crate::operation::migration::{MigrationStep, Mistake};
 use crate::operation::{Operation, Roll, Step};
 use crate::scenario::Scenario;
 
@@ -57,6 +58,17 @@ impl Operation {
                 forms.push(Roll { properties: Default::default(), ..roll.clone() });
                 forms.into_iter().filter(|form| *form != roll).map(Self::Roll).collect()
             }
+            Self::Migrate(step) => {
+                let without = |mistake: &Mistake| {
+                    let mistakes = step.mistakes.iter().copied().filter(|it| it != mistake).collect();
+                    MigrationStep { mistakes, ..step.clone() }
+                };
+                let mistakes: Vec<_> =
+                    step.mistakes.iter().copied().filter(|it| *it != Mistake::FinalizeEarly).collect();
+                let shorter =
+                    |goal| MigrationStep { goal, nodes: Vec::new(), mistakes: mistakes.clone(), ..step.clone() };
+                step.goal.earlier().map(shorter).chain(step.mistakes.iter().map(without)).map(Self::Migrate).collect()
+            }
             _ => Vec::new(),
         }
     }
@@ -93,12 +105,13 @@ impl Operation {
                 });
                 !moves.is_empty()
             }
-            Self::Roll(Roll { nodes, .. }) if !nodes.is_empty() => {
+            Self::Roll(Roll { nodes, .. }) | Self::Migrate(MigrationStep { nodes, .. }) if !nodes.is_empty() => {
                 nodes.retain(|node| has_broker(node) || kafka.is_controller(*node));
                 !nodes.is_empty()
             }
             Self::SetConfig { resource: Resource::Cluster, .. }
             | Self::Roll(_)
+            | Self::Migrate(_)
             | Self::VerifyReassignment { .. }
             | Self::FinalizeUpgrade { .. }
             | Self::Wait { .. } => true,

@@ -178,6 +178,7 @@ fn kafka() -> Json {
         ("controllers", each(on_host([]))),
         ("initial_controllers", list(whole())),
         ("bootstrap_controllers", list(whole())),
+        ("migration", object([("controllers", each(on_host([]))), ("options", options(QuorumConfig::table()))])),
         (
             "brokers",
             each(on_host([

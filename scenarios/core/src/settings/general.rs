@@ -97,7 +97,7 @@ pub(super) const CLUSTER_FIELDS: &[Field] = &[
     },
     Field {
         keys: &["zookeeper.version", "cluster.zookeeper.version"],
-        get: |it| match it.cluster.kafka.quorum {
+        get: |it| match it.cluster.kafka.kraft_quorum() {
             Some(_) => Err("the cluster runs in KRaft mode and has no ZooKeeper"),
             None => Ok(it.cluster.zookeeper.version.clone()),
         },

@@ -99,14 +99,15 @@ pub(super) fn of_cluster(scenario: &Scenario) -> Vec<(String, String)> {
     let kafka = &scenario.cluster.kafka;
     let workload = &scenario.workload;
     let zookeeper = &scenario.cluster.zookeeper;
-    let voters: Vec<HostId> = match &kafka.quorum {
+    let voters: Vec<HostId> = match kafka.kraft_quorum() {
         None => zookeeper.servers.iter().map(|server| server.host).collect(),
         Some(quorum) => {
             let votes = |id| quorum.initial.as_ref().is_none_or(|initial| initial.contains(&id));
             quorum.controllers.iter().filter(|it| votes(it.id)).map(|it| it.host).collect()
         }
     };
-    let mode = match &kafka.quorum {
+    let mode = match kafka.kraft_quorum() {
+        None if kafka.migrates() => "ZooKeeper, migrating to KRaft",
         None => "ZooKeeper",
         Some(quorum) if quorum.initial.is_some() => "KRaft, dynamic quorum",
         Some(_) => "KRaft",

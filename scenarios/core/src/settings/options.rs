@@ -64,13 +64,15 @@ impl Owner {
 
     /// Returns why the option `name` has no effect on this cluster, if it has none.
     fn missing(self, scenario: &Scenario, name: &str) -> Option<&'static str> {
-        let is_kraft = scenario.cluster.kafka.quorum.is_some();
+        let is_kraft = scenario.cluster.kafka.is_kraft();
         match self {
             Self::Broker | Self::Kraft if !scenario.cluster.has_kafka() => Some("the scenario has no brokers"),
             Self::Broker if is_kraft && name.starts_with("zookeeper.") => {
                 Some("the cluster runs in KRaft mode, where `broker.session.timeout.ms` replaces the ZooKeeper session")
             }
-            Self::Kraft if !is_kraft => Some("this is a KRaft option, and the cluster uses ZooKeeper"),
+            Self::Kraft if scenario.cluster.kafka.quorum.is_none() => {
+                Some("this is a KRaft option, and the cluster uses ZooKeeper")
+            }
             Self::ZooKeeper if is_kraft => Some("this is a ZooKeeper option, and the cluster runs in KRaft mode"),
             Self::Producer if name == CLIENT && scenario.workload.producers.is_empty() => Some(NO_PRODUCERS),
             Self::Producer if clients::producers(scenario).next().is_none() => Some(NO_PRODUCERS),

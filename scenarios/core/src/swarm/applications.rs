@@ -49,7 +49,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
 fn configure_brokers(kafka: &mut Kafka, random: &mut Random) {
     let partitions = *random.pick(&[1, 2, 3]);
     let scan_ms = *random.pick(&[10_000, 10_000, 1_000]);
-    let has_short_sessions = kafka.quorum.is_some() && random.chance(1, 2);
+    let has_short_sessions = kafka.is_kraft() && random.chance(1, 2);
     let newest = kafka.release().map(KafkaRelease::protocol);
     for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
         config.inter_broker_protocol_version.take_if(|version| newest.is_some_and(|newest| *version > newest));
@@ -152,7 +152,7 @@ impl Draft<'_> {
             self.add_group("readers", config, None);
         }
         // Before KIP-447, a group did not fence the offset commits of a zombie's transaction.
-        let fences_zombies = self.kafka.quorum.is_some() || self.kafka.release().is_none_or(|it| it.has("2.5.0"));
+        let fences_zombies = self.kafka.is_kraft() || self.kafka.release().is_none_or(|it| it.has("2.5.0"));
         if has_transactions && fences_zombies && self.random.chance(1, 2) {
             self.add_transform();
         }

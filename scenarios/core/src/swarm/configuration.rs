@@ -43,6 +43,15 @@ const SESSION_PAUSE: (Span, Span) = (Span::from_ms(50), Span::from_secs(2));
 
 /// Applies the generated configuration of `config_number` to `scenario`.
 pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
+    let Some(quorum) = scenario.cluster.kafka.quorum.take_if(|_| !scenario.cluster.zookeeper.servers.is_empty()) else {
+        return generate_in_one_mode(scenario, config_number);
+    };
+    generate_in_one_mode(scenario, config_number);
+    scenario.cluster.kafka.quorum = Some(quorum);
+    super::migration::place_controllers(scenario, config_number);
+}
+
+fn generate_in_one_mode(scenario: &mut Scenario, config_number: u64) {
     let stream = |entity| Random::new(config_number, Purpose::World, entity);
     let mut random = stream(CLUSTER);
     // Include tiny clusters: a lone broker wins every election, so it races with itself most often.
@@ -59,7 +68,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     }
     if brokers > 0 {
         let mut config = broker_settings(scenario, brokers as u32, &mut random);
-        if scenario.cluster.kafka.quorum.is_some() {
+        if scenario.cluster.kafka.is_kraft() {
             quorum::forget_zookeeper(&mut config);
         }
         config.unclean_leader_election_enable = stream(UNCLEAN).chance(1, 10);
@@ -93,7 +102,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     scenario.expect.permitted_losses = None;
     scenario.expect.steady_state.retain_mut(fits);
     scenario.expect.at_end.retain_mut(fits);
-    if scenario.cluster.kafka.quorum.is_some() {
+    if scenario.cluster.kafka.is_kraft() {
         // Drop `at_end`, since voters can lose their disks or be removed. The recovery invariants check the same
         // conditions, and allow for a quorum that cannot elect a leader.
         scenario.expect.at_end.clear();
@@ -268,7 +277,7 @@ fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
 /// leader gives up after `initLimit` for lack of followers.
 fn warm_up(scenario: &Scenario) -> Span {
     let config = &scenario.cluster.zookeeper.config;
-    let init_limit = match scenario.cluster.kafka.quorum {
+    let init_limit = match scenario.cluster.kafka.kraft_quorum() {
         Some(_) => Span::ZERO,
         None => Span::from_ms(u64::from(config.init_limit) * u64::from(config.tick_time)),
     };

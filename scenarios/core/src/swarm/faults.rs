@@ -76,6 +76,12 @@ pub(super) fn generate(profile: Profile, scenario: &Scenario, config_number: u64
     let mut random = Random::new(config_number, Purpose::World, STREAM);
     let random = &mut random;
     let mut kinds = kinds(profile, random);
+    let migrates = profile == Profile::Operations && scenario.cluster.kafka.migrates();
+    if migrates {
+        kinds = super::migration::kinds();
+        kinds.sort_by_key(|(kind, weight)| (*kind, std::cmp::Reverse(*weight)));
+        kinds.dedup_by_key(|(kind, _)| *kind);
+    }
     if matches!(profile, Profile::Everything | Profile::Operations) {
         kinds.extend(Group::Mirrors.kinds());
     }
@@ -102,7 +108,13 @@ pub(super) fn generate(profile: Profile, scenario: &Scenario, config_number: u64
     let max_faults =
         if profile == Profile::Applications { max_faults.min(MAX_FAULTS_OF_APPLICATIONS) } else { max_faults };
     ChaosProfile {
-        operations: if has_operations { OPERATIONS } else { (0, 0) },
+        operations: if migrates {
+            (0, 1)
+        } else if has_operations {
+            OPERATIONS
+        } else {
+            (0, 0)
+        },
         faults: (1, if only_compound { max_faults.min(MAX_COMPOUND_FAULTS) } else { max_faults }),
         lengths: lengths(short, scenario.phases.faults, random),
         loss: loss(random),

@@ -41,7 +41,7 @@ pub(super) fn generate(scenario: &mut Scenario, brokers: usize, servers: usize, 
     let cluster = &scenario.cluster;
     let broker = host_of(cluster.kafka.brokers.first().map(|broker| broker.host));
     let server = host_of(scenario.ensemble().first().map(|member| member.host));
-    let server_name = if cluster.kafka.quorum.is_some() { "controller" } else { "zk" };
+    let server_name = if cluster.kafka.is_kraft() { "controller" } else { "zk" };
     let client = host_of(client_host(scenario));
     let mut topology = with_sites(&base, sites);
     let shapes = [Shape::Even, Shape::Lopsided, Shape::Random];

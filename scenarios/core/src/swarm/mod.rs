@@ -15,6 +15,7 @@ mod configuration;
 mod faults;
 mod layout;
 pub mod load;
+mod migration;
 mod mirrors;
 pub mod mutate;
 mod operations;
@@ -84,10 +85,10 @@ impl Profile {
     /// Fails if the name is unknown. The message suggests the closest match.
     pub fn parse(word: &str) -> Result<Self, String> {
         Self::ALL.into_iter().find(|profile| profile.word() == word).ok_or_else(|| {
-            let words = Self::ALL.map(Self::word);
+            let words = [&Self::ALL.map(Self::word)[..], &[MIGRATION_PROFILE]].concat();
             format!(
                 "there is no profile `{word}`{} {}",
-                after_hint(&hint(word, words.into_iter()), "valid:"),
+                after_hint(&hint(word, words.iter().copied()), "valid:"),
                 words.join(", ")
             )
         })
@@ -160,7 +161,19 @@ pub const fn seeds_of(seed: u64) -> Seeds {
     Seeds { start_up: world_of(seed), faults: seed }
 }
 
+/// The name of [`Profile::Operations`] in a cluster that migrates, where the operations are the migration's.
+pub const MIGRATION_PROFILE: &str = "migration";
+
+/// Returns the name of a profile for a base scenario.
+pub fn profile_word(profile: Profile, base: &Scenario) -> &'static str {
+    if profile == Profile::Operations && base.cluster.kafka.migrates() { MIGRATION_PROFILE } else { profile.word() }
+}
+
 impl Swarm {
+    fn migrates(&self) -> bool {
+        profile_word(self.profile, &self.base) == MIGRATION_PROFILE
+    }
+
     /// Generates a configuration. Each of its seeds generates a schedule from its chaos profile.
     pub fn world(&self, config_number: u64) -> Scenario {
         let mut scenario = self.base.clone();
@@ -187,7 +200,7 @@ impl Swarm {
         if self.profile == Profile::Operations {
             // Operations change the numbers of brokers and partitions. The recovery invariants follow them.
             scenario.expect.at_end.clear();
-            if self.configuration.is_generated() {
+            if self.configuration.is_generated() && !self.migrates() {
                 operations::add_spares(&mut scenario, config_number);
             }
         }
@@ -197,7 +210,7 @@ impl Swarm {
         scenario.description = format!(
             "Generated {} {config_number} of the profile `{}` on {}.",
             if self.configuration.is_generated() { "configuration" } else { "fault mix" },
-            self.profile.word(),
+            profile_word(self.profile, &self.base),
             self.base.name
         );
         scenario.chaos = Some(faults::generate(self.profile, &scenario, config_number));
@@ -219,8 +232,14 @@ impl Swarm {
         let mut schedule = Schedule::generate_and_adjust(&configuration, seed, |generated| {
             if self.configuration == Configuration::KeptSchedule {
                 operations::place_around_steps(generated, &configuration, seed);
+            } else if self.migrates() && self.configuration != Configuration::AsWritten {
+                migration::add_runbook(generated, &configuration, seed);
             }
         });
+        let mut configuration = configuration;
+        if self.migrates() && schedule.end() > configuration.phases.faults {
+            Arc::make_mut(&mut configuration).phases.faults = Span::from_secs(schedule.end().as_ms() / 1_000 + 1);
+        }
         if self.configuration == Configuration::Varied {
             load::skip_lead_in(&mut schedule);
         }

@@ -178,7 +178,7 @@ fn with_target(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> 
 /// Returns whether a generated fault may only target brokers.
 fn targets_brokers_only(fault: &Fault, scenario: &Scenario) -> bool {
     matches!(fault, Fault::AuthFailed { .. } | Fault::DamageIndexes { .. })
-        || matches!(fault, Fault::LoseDisk { .. }) && scenario.cluster.kafka.quorum.is_some()
+        || matches!(fault, Fault::LoseDisk { .. }) && scenario.cluster.kafka.is_kraft()
 }
 
 /// Returns whether a generated fault changes the voter set.
@@ -217,7 +217,7 @@ fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
     let mut targets: Vec<ProcessSelector> = brokers.collect();
     if scenario.cluster.has_kafka() {
         // In KRaft mode the controller is added below, as the ensemble leader.
-        targets.extend(scenario.cluster.kafka.quorum.is_none().then_some(ProcessSelector::Controller));
+        targets.extend((!scenario.cluster.kafka.is_kraft()).then_some(ProcessSelector::Controller));
         let partitions: Vec<_> = scenario.workload.all_partitions().collect();
         targets.push(ProcessSelector::LeaderOf(*random.pick(&partitions)));
     }

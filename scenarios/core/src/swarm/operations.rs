@@ -68,6 +68,7 @@ fn typical_length(operation: &Operation, scenario: &Scenario) -> Span {
     match operation {
         Operation::Roll(roll) if !roll.nodes.is_empty() => per_restart * roll.nodes.len() as u64,
         Operation::Roll(_) => per_restart * brokers as u64,
+        Operation::Migrate(step) => per_restart * 2 * brokers as u64 * step.goal.earlier().count().max(1) as u64,
         Operation::FinalizeUpgrade { .. } if !scenario.is_kraft() => per_restart * brokers as u64,
         Operation::Reassign { throttle: Some(_), .. }
         | Operation::ExecutePlan { throttle: Some(_), .. }

@@ -155,7 +155,7 @@ impl Scenario {
     /// Translates the faults' targets to the metadata mode (ZooKeeper or KRaft) of `other`.
     fn translated_for(&self, other: &Self) -> Self {
         let mut scenario = self.clone();
-        if self.cluster.kafka.quorum.is_some() == other.cluster.kafka.quorum.is_some() {
+        if self.cluster.kafka.is_kraft() == other.cluster.kafka.is_kraft() {
             return scenario;
         }
         let deployment = self.deployment();
@@ -182,7 +182,7 @@ fn moved(planned: &Planned, moves: &Renumbering, from: &Scenario, scenario: &Sce
         planned.fault,
         Fault::AddController { .. } | Fault::RemoveController { .. } | Fault::UpgradeKraftVersion
     );
-    let has_quorum = scenario.cluster.kafka.quorum.is_some();
+    let has_quorum = scenario.cluster.kafka.is_kraft();
     if is_zookeepers && has_quorum || is_quorums && !has_quorum {
         return None;
     }

@@ -154,7 +154,7 @@ impl Variant {
     /// are feasible. Returns `None` if the variant does not fit the cluster: all need two sites, and some need
     /// ZooKeeper or dedicated ZooKeeper hosts.
     pub fn of(self, base: &Scenario, cut: Span) -> Option<Scenario> {
-        if self.needs_zookeeper() && base.cluster.kafka.quorum.is_some() || self.needs_heal() && cut == FOREVER {
+        if self.needs_zookeeper() && base.cluster.kafka.is_kraft() || self.needs_heal() && cut == FOREVER {
             return None;
         }
         let mut scenario = with_light_load(base);
@@ -324,7 +324,7 @@ fn with_light_load(base: &Scenario) -> Scenario {
         scenario.workload.topics = scenario.workload.topics.min(2);
     }
     scenario.workload.records_per_second = scenario.workload.records_per_second.min(40);
-    if scenario.cluster.kafka.quorum.is_some() {
+    if scenario.cluster.kafka.is_kraft() {
         return scenario;
     }
     // Without a writing client, an ensemble whose writes hang (ZOOKEEPER-4685) would look healthy.

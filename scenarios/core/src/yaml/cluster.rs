@@ -16,6 +16,7 @@ use super::fields::{Fields, Item, join, unknown};
 use super::node::{Key, Value};
 use super::unsupported;
 use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeeper, ZooKeeperServer};
+use crate::migration::{Blocker, blockers};
 use crate::node_options::{Misplaced, NodeOptions};
 use crate::topology::Topology;
 
@@ -132,7 +133,7 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
     } else {
         for name in ["controllers", CONTROLLER_OPTIONS, INITIAL, BOOTSTRAP] {
             if let Some(controllers) = fields.optional(name) {
-                controllers.error("controller settings require KRaft mode; add `mode: kraft`");
+                controllers.error("controller settings require KRaft mode; add `mode: kraft`, or use `migration:`");
             }
         }
         Kafka { version: version(read_release(&mut fields, KafkaRelease::parse)), ..no_kafka() }
@@ -199,8 +200,41 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
     if is_kraft {
         read_controller_options(&mut fields, &mut kafka, common);
     }
+    if let Some(item) = fields.optional("migration") {
+        read_migration(&item, topology, &mut kafka);
+    }
     fields.finish();
     kafka
+}
+
+/// Reads `migration:`, the quorum that a ZooKeeper-mode cluster migrates to.
+fn read_migration(item: &Item<'_>, topology: &Topology, kafka: &mut Kafka) {
+    if kafka.quorum.is_some() {
+        return item.error("the cluster already runs in KRaft mode; a migration starts in ZooKeeper mode");
+    }
+    let mut fields = item.fields();
+    let listed = fields.required("controllers");
+    let controllers = listed.as_ref().map_or_else(Vec::new, |item| read_controllers(item, topology));
+    if let Some((listed, taken)) = listed.zip(controllers.iter().find(|it| kafka.broker(it.id).is_some())) {
+        listed.error(format!("id {} is a broker's; a migration needs dedicated controllers with new ids", taken.id));
+    }
+    let mut config = QuorumConfig::default();
+    if let Some(options) = fields.optional("options") {
+        apply(&options, &QuorumConfig::table(), |name, value| config.set(name, value));
+    }
+    fields.finish();
+    for Blocker { problem, fix } in blockers(kafka) {
+        item.error(format!("{problem}. {fix}"));
+    }
+    kafka.quorum = Some(Quorum {
+        config,
+        broker_config: None,
+        misplaced: Vec::new(),
+        controllers,
+        initial: None,
+        bootstrap: None,
+    });
+    kafka.defects = kafka.defects.union(kafka.known_defects());
 }
 
 /// Configures the controllers. They start from `options`, or from the options of the first combined node, and

@@ -18,10 +18,8 @@ const STEPS: &[(&[&str], &str)] = &[
 ];
 
 /// Prefixes of names of faults or steps that users may try, each with the unsimulated feature that it would need.
-const FAULTS: &[(&[&str], &str)] = &[
-    (&["migrat"], "migration from ZooKeeper to KRaft"),
-    (&["abort-transaction", "fence-producer"], "an operator's intervention in a transaction"),
-];
+const FAULTS: &[(&[&str], &str)] =
+    &[(&["abort-transaction", "fence-producer"], "an operator's intervention in a transaction")];
 
 /// Returns the error message for an option that is not among `valid`.
 pub(super) fn option(name: &str, valid: &[&str]) -> String {

@@ -13,6 +13,7 @@ pub mod emergency;
 pub mod failure;
 pub mod layout;
 mod matrix;
+pub mod migration;
 mod placement;
 pub mod platform;
 mod repair;
@@ -38,6 +39,7 @@ use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::id::TopicPartition;
+use faultline_types::observation::StepOutcome;
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
@@ -48,6 +50,8 @@ use self::subject::Subject;
 
 /// Length from which a stall means that a partition is unavailable, not just slow.
 const LONG_STALL: Span = Span::from_secs(20);
+/// The reason why the standard audit refuses a cluster with both kinds of controller.
+const MIGRATES: &str = "it migrates from ZooKeeper to KRaft; use `sim audit --migration`";
 
 /// The failures that a cluster must survive, and the limits on their impact.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -74,6 +78,8 @@ pub struct Trial {
     latency: Span,
     /// The partitions that stalled or lost records.
     partitions: BTreeMap<TopicPartition, Measured>,
+    /// The first step that did not succeed, and the reason.
+    failed_step: Option<String>,
 }
 
 /// The worst results of one failure over all seeds.
@@ -228,7 +234,9 @@ fn trial(failure: &Failure, seed: u64) -> Trial {
         .iter()
         .filter(|it| failure.isolated.is_none() || site(it.producer) != failure.isolated);
     let outages = covered.map(|stall| stall.duration()).chain(waits.map(|wait| wait.until - wait.from));
+    let failed = impact.steps.iter().find(|step| step.outcome != Some(StepOutcome::Done));
     Trial {
+        failed_step: failed.map(|step| format!("{}: {}", step.text, step.detail)),
         partitions,
         is_blocked,
         covered_outage: outages.fold(impact.longest_without_producer(), Span::max),
@@ -247,13 +255,14 @@ fn outlasts(stall: &WriteStall, end: Instant) -> bool {
 /// Checks that a scenario can be audited.
 ///
 /// # Errors
-/// It has several clusters, no broker or no producer.
+/// It has several clusters, no broker or no producer, or it migrates.
 pub fn check(scenario: &Scenario) -> Result<(), &'static str> {
     match scenario {
         _ if !scenario.others.is_empty() => {
             Err("it has several clusters; audit each by itself, and use `sim dr` for failover between them")
         }
         _ if !scenario.cluster.has_kafka() => Err("it has no Kafka brokers"),
+        _ if scenario.cluster.kafka.migrates() => Err(MIGRATES),
         _ if scenario.workload.producer_count() == 0 => Err("it has no producer, so no outage could be measured"),
         _ => Ok(()),
     }

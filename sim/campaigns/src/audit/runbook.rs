@@ -98,6 +98,7 @@ impl Runbook<'_> {
                 }
                 *kafka = rolled;
             }
+            Operation::Migrate(_) => return Err(super::MIGRATES.to_owned()),
             Operation::CreateTopic { .. }
             | Operation::DeleteRecords { .. }
             | Operation::ElectLeaders { .. }

@@ -35,7 +35,7 @@ pub fn report_scored(
 ) -> Result<String, SerializeError> {
     let suite_name = match spec.configuration {
         Configuration::AsWritten => format!("sim survey {}", spec.name),
-        _ => format!("sim fuzz {} ({})", spec.name, spec.profile.word()),
+        _ => format!("sim fuzz {} ({})", spec.name, spec.profile_word()),
     };
     let mut suite = TestSuite::new(suite_name.clone());
     for known in known_bugs::count(results) {

@@ -2,7 +2,7 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::impact::FigureBound;
-use faultline_scenario::swarm::{Configuration, Profile, Swarm};
+use faultline_scenario::swarm::{Configuration, Profile, Swarm, profile_word};
 use serde::{Deserialize, Serialize};
 
 use super::own::Options;
@@ -42,6 +42,14 @@ pub struct Spec {
 }
 
 impl Spec {
+    /// Returns the name of the profile on the command line.
+    pub fn profile_word(&self) -> &'static str {
+        match self.profile {
+            Profile::Operations => self.base().map_or(self.profile.word(), |base| profile_word(self.profile, &base)),
+            profile => profile.word(),
+        }
+    }
+
     /// Returns the generator of the campaign's cases.
     ///
     /// # Errors

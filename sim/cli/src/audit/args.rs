@@ -86,6 +86,14 @@ pub(crate) struct MoreArgs {
     /// Also print the steps that restore writes during each failure that the cluster does not survive.
     #[arg(long)]
     pub(super) emergency: bool,
+    /// Audit the cluster's migration from ZooKeeper to KRaft: its blockers, and the failures in each of its phases.
+    /// `--out` then writes the migration as a scenario file.
+    #[arg(long, help_heading = "Migration", conflicts_with_all = ["command", "emergency", "plan_dir", "throughput"])]
+    pub(super) migration: bool,
+    /// The site of each KRaft controller, such as `london,london,frankfurt`. Default: those of the scenario, or else a
+    /// proposal.
+    #[arg(long, value_name = "SITE", value_delimiter = ',', requires = "migration", help_heading = "Migration")]
+    pub(super) controller_sites: Vec<String>,
     /// Also print the causes in every failure, and all results of the recommended cluster.
     #[arg(long, short)]
     pub(super) verbose: bool,

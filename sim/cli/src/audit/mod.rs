@@ -6,6 +6,7 @@ mod capacity;
 mod emergency;
 mod instructions;
 mod json;
+mod migration;
 mod mirrors;
 mod page;
 mod report;
@@ -46,6 +47,9 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> 
         return application::audit(&chosen, args, more);
     }
     let goal = Goal { survive: args.survive.clone(), max_outage: args.max_outage, max_lost: args.max_lost };
+    if more.migration {
+        return migration::audit(chosen, goal, args, more);
+    }
     let mut clusters = subjects::analyse(&mut chosen, &goal, args)?;
     if let Some(wanted) = &args.show {
         return show(&clusters, wanted);
@@ -232,16 +236,21 @@ fn write_plans(directory: &Path, report: &Report) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Returns commands to try next: a run for each finding, or else the worst run, and further audits.
-fn follow_up(chosen: &[String], report: &Report) -> Vec<Command> {
-    let same = [
+/// Returns the words that audit the same cluster again.
+fn same_audit(chosen: &[String]) -> Vec<String> {
+    [
         vec!["audit".to_owned()],
         chosen.to_vec(),
         repeat::options::<Changes>(&[]),
         repeat::options::<capacity::LoadArgs>(&[]),
         repeat::options::<gate::GateArgs>(&[]),
     ]
-    .concat();
+    .concat()
+}
+
+/// Returns commands to try next: a run for each finding, or else the worst run, and further audits.
+fn follow_up(chosen: &[String], report: &Report) -> Vec<Command> {
+    let same = same_audit(chosen);
     let with = |words: &[&str]| Vec::from_iter(same.iter().cloned().chain(words.iter().map(|word| (*word).to_owned())));
     let mut commands: Vec<Command> = Vec::new();
     for cluster in &report.clusters {

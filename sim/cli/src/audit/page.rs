@@ -16,10 +16,7 @@ pub(super) fn html(report: &Report) -> String {
     let mut parts = Vec::new();
     for cluster in &report.clusters {
         parts.extend([topology(cluster), Part::Grid(classes(cluster)), partitions(cluster)]);
-        parts.extend(report.sections(cluster, true).into_iter().map(|section| match section {
-            Section::List(title, rows) => Part::List { title, entries: entries(rows) },
-            Section::Table(grid) => Part::Grid(grid),
-        }));
+        parts.extend(report.sections(cluster, true).into_iter().map(part));
     }
     if !report.remarks.is_empty() {
         parts.push(Part::List {
@@ -37,6 +34,13 @@ pub(super) fn html(report: &Report) -> String {
         parts,
         commands: report.commands.clone(),
     })
+}
+
+pub(super) fn part(section: Section) -> Part {
+    match section {
+        Section::List(title, rows) => Part::List { title, entries: entries(rows) },
+        Section::Table(grid) => Part::Grid(grid),
+    }
 }
 
 pub(super) fn entries(rows: Rows) -> Vec<Entry> {

@@ -21,16 +21,18 @@ pub(super) fn opening(report: &Report) -> String {
 /// Returns everything from the fix on.
 pub(super) fn closing(report: &Report, is_verbose: bool) -> String {
     let mut out = rows(report.advice());
-    for section in report.clusters.iter().flat_map(|cluster| report.sections(cluster, is_verbose)) {
-        out += &match section {
-            Section::List(title, lines) => format!("\n{title}\n{}", rows(lines)),
-            Section::Table(grid) => format!("\n{}\n{}", grid.title, table(&grid)),
-        };
-    }
+    out.extend(report.clusters.iter().flat_map(|cluster| report.sections(cluster, is_verbose)).map(section));
     out += &rows(vec![("Input", report.remarks.clone())]);
     out += "\nWhat next\n";
     out.extend(report.commands.iter().map(|command| next_step(command.what, &command.text)));
     out
+}
+
+pub(super) fn section(section: Section) -> String {
+    match section {
+        Section::List(title, lines) => format!("\n{title}\n{}", rows(lines)),
+        Section::Table(grid) => format!("\n{}\n{}", grid.title, table(&grid)),
+    }
 }
 
 pub(super) fn table(grid: &Grid) -> String {

@@ -92,7 +92,7 @@ fn platform(live: &Description) -> Platform {
 /// Applies the finalised features, which an upgraded cluster keeps until an operator raises them.
 fn apply_features(live: &Description, Import { scenario, remarks, .. }: &mut Import) {
     let kafka = &mut scenario.cluster.kafka;
-    if kafka.quorum.is_none() || live.features.is_empty() {
+    if !kafka.is_kraft() || live.features.is_empty() {
         return;
     }
     let level = |name: &str| live.features.get(name).map_or(0, |level| level.unsigned_abs());

@@ -1,8 +1,9 @@
 //! `sim fidelity`: validates the simulator against measurements of real clusters.
 
 mod goodput;
+mod migration;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -10,6 +11,7 @@ use clap::Args;
 use faultline_studies::fidelity::chance::{CaseRuns, Chance};
 use faultline_studies::fidelity::compare::CaseReport;
 use faultline_studies::fidelity::goodput::{MEASURED, Point};
+use faultline_studies::fidelity::migration::{MEASURED as MIGRATIONS, MigrationRun};
 use faultline_studies::fidelity::outcome::Outcome;
 use faultline_studies::fidelity::report;
 use faultline_studies::fidelity::suite::{MeasuredRun, Suite, System};
@@ -23,7 +25,7 @@ use super::{Exit, Failure, input, output};
 pub struct FidelityArgs {
     /// Raw measurements of real runs, one JSON object per line. Default: the built-in measurements of ZooKeeper 3.8.0,
     /// Kafka 3.6.2 and its MirrorMaker, and Kafka 4.1.1 in KRaft mode, with reassignments, follower fetching,
-    /// transactions and consumer groups, and of TCP's goodput.
+    /// transactions and consumer groups, of the migration to KRaft on Kafka 3.9.1, and of TCP's goodput.
     #[arg(long, value_name = "FILE")]
     pub data: Option<PathBuf>,
     /// Run only this case. Repeatable.
@@ -62,30 +64,36 @@ type Cases<'a> = BTreeMap<&'a str, &'a [MeasuredRun]>;
 /// # Errors
 /// The input is invalid, or the output cannot be written.
 pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
-    let (suite, mut points) = match &args.data {
+    let (suite, Separate { mut points, mut migrations }) = match &args.data {
         Some(path) => measured(path)?,
-        None => (Suite::built_in(), split("built-in", MEASURED)?.1),
+        None => (Suite::built_in(), split("built-in", &format!("{MEASURED}{MIGRATIONS}"))?.1),
     };
     let goodput_case = (!points.is_empty()).then_some(goodput::CASE);
     points.retain(|_| args.case.is_empty() || args.case.iter().any(|case| case == goodput::CASE));
+    let migration_cases: BTreeSet<String> = migrations.iter().map(|run| run.case.clone()).collect();
+    migrations.retain(|run| args.case.is_empty() || args.case.contains(&run.case));
     let mut systems: BTreeMap<System, Cases<'_>> = BTreeMap::new();
     for ((system, case), runs) in &suite.cases {
         if args.case.is_empty() || args.case.contains(case) {
             systems.entry(*system).or_default().insert(case, runs);
         }
     }
-    if systems.is_empty() && points.is_empty() {
-        let known: Vec<_> = suite.cases.keys().map(|(_, case)| case.as_str()).chain(goodput_case).collect();
+    if systems.is_empty() && points.is_empty() && migrations.is_empty() {
+        let cases = suite.cases.keys().map(|(_, case)| case).chain(&migration_cases);
+        let known: Vec<_> = cases.map(String::as_str).chain(goodput_case).collect();
         return Err(Failure::Input(format!("no such case; valid: {}", known.join(", "))));
     }
     let mut out = output::stdout();
     if let Some(seed) = args.rig {
-        if systems.is_empty() {
+        if systems.is_empty() && migrations.is_empty() {
             return Err(Failure::Input(format!("--rig: {} has no scenario; choose another case", goodput::CASE)));
         }
         for runs in systems.values().flat_map(BTreeMap::values) {
             let run = &runs[seed as usize % runs.len()];
             write!(out, "{}", run.scenario(seed).map_err(Failure::Input)?.to_yaml())?;
+        }
+        for run in migration_cases.iter().filter_map(|case| migrations.iter().find(|run| run.case == *case)) {
+            write!(out, "{}", run.scenario().map_err(Failure::Input)?.to_yaml())?;
         }
         return Ok(Exit::Clean);
     }
@@ -96,16 +104,21 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     }
     let cases = systems.values().map(BTreeMap::len).sum::<usize>();
     let work = Work::new(
-        cases as u64 * (args.seeds.1 - args.seeds.0) + points.iter().filter(|it| !it.cpu_limited).count() as u64,
+        cases as u64 * (args.seeds.1 - args.seeds.0)
+            + points.iter().filter(|it| !it.cpu_limited).count() as u64
+            + migrations.len() as u64 * migration::seeds(args),
         args.jobs,
     )?;
     let mut failed = Vec::new();
     // Scripts rely on `chance` being the last JSON line.
-    let tcp_passes = |format, out: &mut _| match args.format == format && !points.is_empty() {
-        true => goodput::compare(&points, args, &work, out),
-        false => Ok(true),
+    let compare_separate = |format, out: &mut _| -> Result<Vec<String>, Failure> {
+        let is_due = args.format == format;
+        let migration_fails = is_due && !migrations.is_empty() && !migration::compare(&migrations, args, &work, out)?;
+        let tcp_fails = is_due && !points.is_empty() && !goodput::compare(&points, args, &work, out)?;
+        let all = [(migration_fails, "migration"), (tcp_fails, "TCP")];
+        Ok(all.into_iter().filter(|(fails, _)| *fails).map(|(_, name)| name.to_owned()).collect())
     };
-    failed.extend((!tcp_passes(Format::Json, &mut out)?).then(|| "TCP".to_owned()));
+    failed.extend(compare_separate(Format::Json, &mut out)?);
     let skipped_count = suite.skipped.len();
     for (system, cases) in &systems {
         if work.is_interrupted() {
@@ -118,7 +131,7 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
             failed.push(system.to_string());
         }
     }
-    failed.extend((!tcp_passes(Format::Text, &mut out)?).then(|| "TCP".to_owned()));
+    failed.extend(compare_separate(Format::Text, &mut out)?);
     if skipped_count > 0 && args.format == Format::Text {
         let runs: usize = suite.cases.values().map(Vec::len).sum();
         writeln!(
@@ -127,7 +140,7 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
             runs + skipped_count
         )?;
     }
-    let all = systems.len() + usize::from(!points.is_empty());
+    let all = systems.len() + usize::from(!points.is_empty()) + usize::from(!migrations.is_empty());
     if all > 1 && args.format == Format::Text && !work.is_interrupted() {
         let count = failed.len();
         match count {
@@ -138,10 +151,17 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     Ok(work.end().unwrap_or(if failed.is_empty() { Exit::Clean } else { Exit::Broken }))
 }
 
-/// Separates the goodput points of a file from its other lines, which keep their numbers.
-fn split(file: &str, text: &str) -> Result<(String, Vec<Point>), Failure> {
+/// The measurements that have comparisons of their own.
+#[derive(Default)]
+struct Separate {
+    points: Vec<Point>,
+    migrations: Vec<MigrationRun>,
+}
+
+/// Separates those measurements from a file's other lines, which keep their numbers.
+fn split(file: &str, text: &str) -> Result<(String, Separate), Failure> {
     let mut lines: Vec<&str> = text.lines().collect();
-    let mut points = Vec::new();
+    let mut separate = Separate::default();
     for (index, line) in lines.iter_mut().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
         let object = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(line).map_err(|error| {
             let (line, column) = (index + 1, error.column().max(1));
@@ -152,26 +172,30 @@ fn split(file: &str, text: &str) -> Result<(String, Vec<Point>), Failure> {
                 "{file}:{line}:{column}: {what}; expected one JSON object (a measured run) per line"
             ))
         })?;
-        if let Some(point) =
-            Point::read(&object.into()).map_err(|why| Failure::Input(format!("{file}:{}: {why}", index + 1)))?
-        {
-            points.push(point);
+        let object = object.into();
+        let invalid = |why| Failure::Input(format!("{file}:{}: {why}", index + 1));
+        if let Some(point) = Point::read(&object).map_err(invalid)? {
+            separate.points.push(point);
+            *line = "";
+        } else if let Some(run) = MigrationRun::read(&object).map_err(invalid)? {
+            run.scenario().map_err(invalid)?;
+            separate.migrations.push(run);
             *line = "";
         }
     }
-    Ok((lines.join("\n"), points))
+    Ok((lines.join("\n"), separate))
 }
 
 /// Reads the measurements in a file.
-fn measured(path: &Path) -> Result<(Suite, Vec<Point>), Failure> {
+fn measured(path: &Path) -> Result<(Suite, Separate), Failure> {
     let file = path.display().to_string();
-    let (text, points) = split(&file, &input::read(path)?)?;
+    let (text, separate) = split(&file, &input::read(path)?)?;
     let suite = Suite::read(&text);
-    if suite.cases.is_empty() && points.is_empty() {
+    if suite.cases.is_empty() && separate.points.is_empty() && separate.migrations.is_empty() {
         let why: String = suite.skipped.iter().map(|why| format!("\n{file}: {why}")).collect();
         return Err(Failure::Input(format!("{file}: contains no complete measured run{why}")));
     }
-    Ok((suite, points))
+    Ok((suite, separate))
 }
 
 /// Compares the cases of a system, and prints the tables and the outcome. Returns whether the models pass.

@@ -34,7 +34,8 @@ pub struct FuzzArgs {
     /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`. `operations` adds an operator's
     /// steps to `everything`: reassignments, configuration changes, elections, rolling upgrades, and changes of brokers
     /// and topics. `applications` generates transactions, every group protocol and every client library, and faults of
-    /// clients and coordinators.
+    /// clients and coordinators. `migration` generates migrations from ZooKeeper to KRaft, rollbacks and operators'
+    /// mistakes, with faults in every phase.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
     /// Search strategy. `guided` has shown no advantage, and remains for existing scripts and campaigns.

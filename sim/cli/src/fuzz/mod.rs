@@ -33,8 +33,9 @@ use faultline_scenario::Scenario;
 use faultline_scenario::census::Census;
 use faultline_scenario::expect::Expect;
 use faultline_scenario::expect::impact::guest_checks;
+use faultline_scenario::migration::{self, Blocker};
 use faultline_scenario::nearest::after_hint;
-use faultline_scenario::swarm::{Configuration, Profile, Swarm};
+use faultline_scenario::swarm::{Configuration, MIGRATION_PROFILE, Profile, Swarm};
 use faultline_types::defect::{Defect, System};
 
 use self::args::{FuzzArgs, StrategyArg};
@@ -145,9 +146,11 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
 
 /// Builds the campaign specification from the flags. Also returns [`Subject::implied`].
 fn spec(args: &FuzzArgs, more: &SubjectArgs) -> Result<(Spec, Vec<&'static str>), Failure> {
-    let (scenario, censuses) = if args.scenario().is_none() && !args.cluster.has_files() {
+    let is_migration = args.profile == MIGRATION_PROFILE;
+    let (mut scenario, censuses) = if args.scenario().is_none() && !args.cluster.has_files() {
         guests::allow_default()?;
-        let scenario = args.cluster.apply_to_default(base(None, &[], &args.changes)?)?;
+        let default = if is_migration { MIGRATION_SCENARIO } else { DEFAULT_SCENARIO };
+        let scenario = args.cluster.apply_to_default(small(input::scenario(default)?, &[], &args.changes)?)?;
         // `--defect` comes last, because the version `fixed` disables all known bugs.
         (changed(scenario, &args.defect, &Changes::default())?, Vec::new())
     } else if args.cluster.is_given() {
@@ -162,7 +165,12 @@ fn spec(args: &FuzzArgs, more: &SubjectArgs) -> Result<(Spec, Vec<&'static str>)
         let why = "guided search learns from all of its cases; give each machine different `--seeds` instead";
         return Err(Failure::Input(format!("--shard {}/{}: {why}", args.shard.0, args.shard.1)));
     }
-    let profile = Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?;
+    let profile = if is_migration {
+        prepare_migration(&mut scenario).map_err(|why| Failure::Input(format!("--profile migration: {why}")))?;
+        Profile::Operations
+    } else {
+        Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?
+    };
     if args.strategy == StrategyArg::Guided && (args.keep_schedule || profile == Profile::Operations) {
         return Err(Failure::Input("--strategy guided cannot mutate an operator's steps; use `random`".to_owned()));
     }
@@ -200,6 +208,21 @@ fn spec(args: &FuzzArgs, more: &SubjectArgs) -> Result<(Spec, Vec<&'static str>)
     };
     check_shard(&spec)?;
     Ok((spec, implied))
+}
+
+/// The scenario from which `--profile migration` generates clusters.
+pub(super) const MIGRATION_SCENARIO: &str = "zookeeper-to-kraft";
+
+/// Gives a ZooKeeper-mode cluster the controllers to migrate to, unless it has them.
+fn prepare_migration(scenario: &mut Scenario) -> Result<(), String> {
+    migration::check(scenario)?;
+    if let Some(Blocker { problem, fix }) = migration::blockers(&scenario.cluster.kafka).into_iter().next() {
+        return Err(format!("{problem}. {fix}"));
+    }
+    if !scenario.cluster.kafka.migrates() {
+        migration::add_controllers(scenario, &migration::controller_sites(scenario));
+    }
+    Ok(())
 }
 
 /// Checks that `--profile applications` has applications to target, or can generate them.
@@ -337,7 +360,7 @@ fn show(spec: &Spec, swarm: &Swarm) -> Result<Exit, Failure> {
     let configuration = Arc::new(swarm.world(spec.world_of(spec.from)));
     let case = Cases::new(swarm, Options::of(spec), configuration).case(spec.from);
     let mut out = output::stdout();
-    writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile.word())?;
+    writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile_word())?;
     writeln!(out, "# Run it with `{} run FILE {}`.", command::name(), case.seeds.flags())?;
     write!(out, "{}", case.schedule.written_into(&case.scenario).to_yaml())?;
     Ok(Exit::Clean)

@@ -53,7 +53,7 @@ impl Repeat {
         let file = file.to_string_lossy();
         let again =
             |words: &[&str]| RepeatCommand::new(words.iter().map(|&word| word.to_owned()).chain(gates).collect());
-        let mut words = vec!["fuzz", "--scenario", &file, "--profile", spec.profile.word()];
+        let mut words = vec!["fuzz", "--scenario", &file, "--profile", spec.profile_word()];
         match spec.configuration {
             Configuration::AsWritten => return Self::Run(again(&["run", &file])),
             Configuration::Varied => words.push(GENERATE),

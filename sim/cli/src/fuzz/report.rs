@@ -70,9 +70,9 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
     let noun = case_noun(spec);
     let of = match spec.configuration {
         Configuration::AsWritten => String::new(),
-        Configuration::Varied => format!(" of profile `{}` with varied load", spec.profile.word()),
-        Configuration::KeptSchedule => format!(" of profile `{}` around its schedule", spec.profile.word()),
-        Configuration::Drawn | Configuration::Kept => format!(" of profile `{}`", spec.profile.word()),
+        Configuration::Varied => format!(" of profile `{}` with varied load", spec.profile_word()),
+        Configuration::KeptSchedule => format!(" of profile `{}` around its schedule", spec.profile_word()),
+        Configuration::Drawn | Configuration::Kept => format!(" of profile `{}`", spec.profile_word()),
     };
     let _ = writeln!(
         out,

@@ -114,6 +114,7 @@ fn built_in(name: &str) -> Result<Scenario, Failure> {
 fn template(defect: Defect) -> &'static str {
     match built_in(defect.word()) {
         Ok(shown) if !shown.mirrors.is_empty() => "mirror-wan-cut",
+        Ok(shown) if shown.cluster.kafka.migrates() => fuzz::MIGRATION_SCENARIO,
         Ok(shown) if shown.is_kraft() => "kraft-stretch-cluster",
         _ => fuzz::DEFAULT_SCENARIO,
     }

@@ -8,6 +8,7 @@ use faultline_scenario::chaos::ChaosKind::{
 };
 use faultline_scenario::swarm::Profile::{Applications, Everything, Operations};
 use faultline_types::defect::Defect;
+use faultline_types::kafka::migration::is_migration_bug;
 
 use super::setup::Setup;
 
@@ -24,7 +25,7 @@ pub(super) const UNREACHABLE: &[(Defect, &str)] = &[
 ];
 
 /// Returns the conditions in which to search for a bug. Low rates only make the runs cheaper.
-pub(super) const fn of(defect: Defect) -> Setup {
+pub(super) fn of(defect: Defect) -> Setup {
     match defect {
         Defect::CancelLeavesStray | Defect::MinIsrChangeClearsElr => Setup::generated(Operations),
         Defect::ExpiredTransactionNotFenced | Defect::HangingTransaction => Setup::generated(Applications),
@@ -143,6 +144,7 @@ pub(super) const fn of(defect: Defect) -> Setup {
         Defect::StableFetchTimesOut => {
             Setup::narrowed(Applications, &[PairDelay, RestartClient]).with(&[("rate", "1")])
         }
+        _ if is_migration_bug(defect) => Setup::generated(Operations),
         _ => Setup::generated(Everything),
     }
 }

@@ -45,7 +45,7 @@ fn metadata_level(MetadataVersion { major, minor }: MetadataVersion) -> i16 {
 impl Features {
     /// Returns the features of a new cluster. `has` tells whether it is at least as new as a release.
     pub(super) fn of(kafka: &Kafka, has: impl Fn(&str) -> bool) -> Self {
-        let Some(quorum) = &kafka.quorum else { return Self::default() };
+        let Some(quorum) = kafka.kraft_quorum() else { return Self::default() };
         let rules = kafka.kraft_release().rules();
         let metadata = metadata_level(rules.formatted_version);
         let oldest_metadata = if has("4.0.0") { 7 } else { 1 };

@@ -126,7 +126,7 @@ pub(super) struct Versions {
 
 impl Versions {
     pub(super) fn of(kafka: &Kafka) -> Self {
-        let name = match &kafka.quorum {
+        let name = match kafka.kraft_quorum() {
             Some(_) => kafka.kraft_release().to_string(),
             None => kafka.release().map_or_else(|| LAST_WITH_ZOOKEEPER.to_owned(), |release| release.to_string()),
         };
@@ -139,7 +139,7 @@ impl Versions {
         Self {
             apis: APIS
                 .iter()
-                .filter(|api| kafka.quorum.is_some() || !KRAFT_ONLY.contains(&api.key))
+                .filter(|api| kafka.is_kraft() || !KRAFT_ONLY.contains(&api.key))
                 .filter_map(offered)
                 .collect(),
             features: Features::of(kafka, has),

@@ -65,7 +65,7 @@ async fn poll(cluster: &Cluster, id: BrokerId, name: &str) -> Result<(), Error> 
         brokers.sort_unstable();
         // In KRaft mode this field names a random broker.
         let controller =
-            broker(response.controller_id).filter(|_| cluster.scenario.cluster.kafka.quorum.is_none()).map(|id| id.0);
+            broker(response.controller_id).filter(|_| !cluster.scenario.cluster.kafka.is_kraft()).map(|id| id.0);
         let is_new = |state: &PartitionState| known.insert(state.partition, state.clone()).as_ref() != Some(state);
         let partitions: Vec<_> = states(cluster, &response).filter(is_new).collect();
         let now = Some((brokers.clone(), controller));

@@ -220,7 +220,7 @@ impl Session {
                 let cluster = Rc::clone(&cluster);
                 let name = process.name.clone();
                 let endpoint = self.endpoint(process);
-                let asks_for_quorum = !reads_log && cluster.scenario.cluster.kafka.quorum.is_some();
+                let asks_for_quorum = !reads_log && cluster.scenario.cluster.kafka.is_kraft();
                 self.tasks.extend(match (&process.kind, log) {
                     (ProcessKind::Broker { broker }, _) => {
                         Some(spawn_local(probes::broker::watch(cluster, *broker, name, asks_for_quorum)))

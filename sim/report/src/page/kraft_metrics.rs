@@ -10,6 +10,7 @@ use faultline_analysis::timeline::names::Names;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::kraft::image::Image;
 use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::migration::MigrationEvent;
 use faultline_types::observation::{Observation, Observed};
 
 const ACTIVE_CONTROLLER_COUNT: &str = "kafka_controller_kafkacontroller_activecontrollercount";
@@ -36,6 +37,10 @@ impl KraftMetrics {
         match &seen.what {
             Observation::Down { .. } => {
                 self.views.remove(&seen.process);
+                Vec::new()
+            }
+            Observation::Migration { event: MigrationEvent::QuorumRemoved } => {
+                self.logs.remove(names.process(seen.process).rsplit_once('.').map_or("", |(cluster, _)| cluster));
                 Vec::new()
             }
             Observation::ActiveController { active } => vec![(ACTIVE_CONTROLLER_COUNT, i64::from(*active))],

@@ -339,7 +339,7 @@ impl<'a> SplitBrains<'a> {
     }
 
     fn is_kraft(&self, overlap: &Overlap) -> bool {
-        self.cluster(overlap).cluster.kafka.quorum.is_some()
+        self.cluster(overlap).cluster.kafka.is_kraft()
     }
 
     fn start(&self) -> Instant {

@@ -126,14 +126,19 @@ pub fn members(cluster: &Cluster) -> String {
             release("Kafka", &cluster.kafka.version, cluster.kafka.defects)
         ),
     };
-    let metadata = match &cluster.kafka.quorum {
+    let metadata = match cluster.kafka.kraft_quorum() {
         Some(quorum) => format!("{} (KRaft)", many(quorum.controllers.len() as u64, "controller")),
         None => {
             let servers = many(cluster.zookeeper.servers.len() as u64, "ZooKeeper server");
             format!("{servers} ({})", release("ZooKeeper", &cluster.zookeeper.version, cluster.zookeeper.defects))
         }
     };
-    format!("{kafka}, {metadata}")
+    match cluster.kafka.quorum.as_ref().filter(|_| cluster.kafka.migrates()) {
+        Some(new) => {
+            format!("{kafka}, {metadata}, {} to migrate to", many(new.controllers.len() as u64, "KRaft controller"))
+        }
+        None => format!("{kafka}, {metadata}"),
+    }
 }
 
 /// Formats a cluster with its workload and enabled known bugs. The text in `sites` is appended to the first line.

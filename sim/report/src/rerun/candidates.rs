@@ -221,7 +221,7 @@ impl Row<'_> {
     }
 
     fn shorter_broker_session(&self) -> Change {
-        match self.settings.scenario.cluster.kafka.quorum {
+        match self.settings.scenario.cluster.kafka.kraft_quorum() {
             Some(_) => self.shorter_session(
                 Server("broker.session.timeout.ms"),
                 Server("broker.heartbeat.interval.ms"),

@@ -10,6 +10,7 @@
 //!
 //! The modules named above validate ZooKeeper alone. [`kafka`], [`kraft`], [`mirror`], [`operations`], [`transactions`]
 //! and [`groups`] each read the format of another lab, and share the recorder and the comparison.
+//! [`goodput`] and [`migration`] have comparisons of their own.
 //!
 //! These formats are closed. To validate a new case, record it as a history with `sim bridge run` and pass that to
 //! `sim bridge compare`, which needs no code of its own for a case.
@@ -24,6 +25,7 @@ pub mod kafka;
 pub mod kraft;
 pub mod lab;
 pub mod metrics;
+pub mod migration;
 pub mod mirror;
 pub mod noise;
 pub mod operations;

@@ -27,6 +27,7 @@ use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::Port;
 use faultline_types::id::{Address, BrokerId, ConnId};
+use faultline_types::kafka::migration::{MigrationEvent, NodeMode};
 use faultline_types::observation::Observation;
 use faultline_types::ports::CONTROLLER_PORT;
 use faultline_types::ports::KAFKA_PORT;
@@ -133,6 +134,21 @@ pub struct Broker {
     leader_hints: bool,
     /// The configuration and version name that the next start uses.
     installed: Option<(Box<BrokerSpec>, Arc<str>)>,
+    /// The quorum that this ZooKeeper-mode broker also joins, according to its `server.properties`.
+    migration: Option<Arc<RaftSpec>>,
+    /// The mode that the broker last started in, or would start in unless an operator changes it.
+    node_mode: NodeMode,
+}
+
+/// Sets `zookeeper.metadata.migration.enable` and the quorum for a ZooKeeper-mode broker, or removes them. Like
+/// [`Broker::install`], which must accompany it, this takes effect at the next start.
+pub fn configure_migration(broker: &mut Broker, quorum: Option<RaftSpec>) {
+    broker.migration = quorum.map(Arc::new);
+}
+
+/// Returns whether the last UpdateMetadata of a ZooKeeper-mode broker came from a KRaft controller.
+pub fn follows_kraft_controller(broker: &Broker) -> bool {
+    matches!(&broker.mode, Mode::ZooKeeper(mode) if mode.follows_kraft())
 }
 
 impl Broker {
@@ -153,6 +169,10 @@ impl Broker {
 
     /// Creates a broker that has never run.
     pub fn new(spec: BrokerSpec) -> Self {
+        Self::with_migration(spec, None)
+    }
+
+    fn with_migration(spec: BrokerSpec, migration: Option<Arc<RaftSpec>>) -> Self {
         let (_, defects) = spec.config.rules(spec.defects);
         let spec = BrokerSpec { defects, ..spec };
         let config = &spec.config;
@@ -160,7 +180,13 @@ impl Broker {
         let rules = spec.quorum.as_ref().map(|quorum| quorum.rules);
         let groups = GroupCoordinator::new(Arc::clone(config), defects);
         Self {
-            mode: Mode::new(&spec),
+            mode: Mode::new(&spec, migration.as_deref()),
+            node_mode: match (&spec.quorum, &migration) {
+                (Some(_), _) => NodeMode::Kraft,
+                (None, Some(_)) => NodeMode::Migrating,
+                (None, None) => NodeMode::ZooKeeper,
+            },
+            migration,
             groups: match rules.filter(|rules| rules.coordinator_runtime) {
                 Some(rules) => groups.with_runtime(rules, spec.thread_delay),
                 None => groups,
@@ -204,7 +230,11 @@ impl Broker {
             ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&spec.config) });
             self.parts.replicas.install(Arc::clone(&spec.config), spec.defects, spec.release);
             self.parts.spec = *spec;
+            let before = self.node_mode;
             self.crash(Loss::Memory, ctx.random);
+            if self.node_mode != before {
+                ctx.observe(Observation::Migration { event: MigrationEvent::Restarted { mode: self.node_mode } });
+            }
         }
         self.parts.phase = Phase::Starting;
         self.mode.start(ctx, &mut self.parts);
@@ -480,8 +510,11 @@ impl Process for Broker {
     }
 
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
-        let fresh = Self::new(self.parts.spec.clone());
-        let Self { parts: old, mode, installed, .. } = std::mem::replace(self, fresh);
+        let fresh = Self::with_migration(self.parts.spec.clone(), self.migration.clone());
+        let Self { parts: old, mode, installed, node_mode, .. } = std::mem::replace(self, fresh);
+        if installed.is_some() {
+            self.node_mode = node_mode;
+        }
         self.installed = installed;
         if loss != Loss::Disk {
             self.parts.meta = old.meta;

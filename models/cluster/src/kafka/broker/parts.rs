@@ -104,12 +104,13 @@ impl Parts {
         }
     }
 
-    /// Loads the logs, or exits if they belong to a cluster other than `cluster_id`.
-    pub(crate) fn load_logs(&mut self, ctx: &mut Ctx<'_>, cluster_id: Arc<str>) {
-        if self.meta.cluster_id.as_ref().is_some_and(|known| *known != cluster_id) {
+    /// Loads the logs, or exits if they belong to a cluster other than `cluster_id`. In KRaft mode there is none to
+    /// compare, because every node was formatted with the same id.
+    pub(crate) fn load_logs(&mut self, ctx: &mut Ctx<'_>, cluster_id: Option<Arc<str>>) {
+        if self.meta.cluster_id.as_ref().zip(cluster_id.as_ref()).is_some_and(|(known, found)| known != found) {
             return ctx.exit("InconsistentClusterIdException");
         }
-        self.cluster_id = Some(cluster_id);
+        self.cluster_id = cluster_id.or_else(|| self.meta.cluster_id.clone());
         self.phase = Phase::Recovering;
         self.replicas.load_logs(ctx);
     }

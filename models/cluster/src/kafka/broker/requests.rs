@@ -90,6 +90,8 @@ impl Broker {
             | Request::AllocateProducerIds { .. }
             | Request::Raft(_)
             | Request::BrokerRegistration(_)
+            | Request::ZkBrokerRegistration(_)
+            | Request::KraftControl(_)
             | Request::BrokerHeartbeat(_) => self.mode.on_request(ctx, &mut self.parts, origin, request),
         }
         None

@@ -17,7 +17,7 @@ use super::backoff::Backoff;
 use super::delete_records::Deletion;
 use super::metadata::Metadata;
 use super::network::{Network, NetworkEvent, Node};
-use super::zookeeper_shell::ZooKeeperShell;
+use super::zookeeper_shell::{ShellCommand, ZooKeeperShell};
 use super::{ClientId, ClientTimer, Wake};
 use crate::kafka::channel::ChannelLimits;
 use crate::kafka::protocol::{ErrorCode, MetadataResponse, Request, Response};
@@ -87,6 +87,10 @@ pub struct AdminClient {
     call: Option<AdminCall>,
     /// The operator's request, until its call starts.
     submitted: Option<Task>,
+    /// The operator's ZooKeeper command, until it starts.
+    command: Option<ShellCommand>,
+    /// Whether the operator waits for that command.
+    awaits_shell: bool,
     /// The result of the operator's last request.
     result: Option<AdminResponse>,
 }
@@ -100,6 +104,8 @@ impl AdminClient {
             is_operated: false,
             call: None,
             submitted: None,
+            command: None,
+            awaits_shell: false,
             result: None,
             phase: Phase::WaitForBrokers,
             missing: spec.topics.clone(),
@@ -123,7 +129,7 @@ impl AdminClient {
 
     /// Returns whether a submitted request has not been started yet.
     pub fn has_submitted(&self) -> bool {
-        self.submitted.is_some()
+        self.submitted.is_some() || self.command.is_some()
     }
 
     /// Returns the result of the submitted request, once there is one. A call that gets no response within
@@ -252,6 +258,11 @@ pub fn submit_deletion(admin: &mut AdminClient, partitions: &[TopicPartition], o
     (admin.submitted, admin.result) = (Some(Task::DeleteRecords(Deletion::new(partitions, offset))), None);
 }
 
+/// Like [`AdminClient::submit`], for a command of `zookeeper-shell`. It has a result only if it succeeds.
+pub fn submit_command(admin: &mut AdminClient, command: ShellCommand) {
+    (admin.command, admin.result) = (Some(command), None);
+}
+
 fn is_created(results: &[(Topic, ErrorCode)], topic: Topic) -> bool {
     results.contains(&(topic, ErrorCode::None)) || results.contains(&(topic, ErrorCode::TopicAlreadyExists))
 }
@@ -261,7 +272,12 @@ impl Process for AdminClient {
     type Timer = Timer;
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
-        let Some(input) = self.shell.on_input(ctx, input) else { return };
+        let Some(input) = self.shell.on_input(ctx, input) else {
+            if self.shell.has_succeeded && std::mem::take(&mut self.awaits_shell) && self.command.is_none() {
+                self.result = Some(AdminResponse::Done);
+            }
+            return;
+        };
         if let Some(call) = self.call.as_mut().filter(|call| call.takes(&input)) {
             if let Some(response) = call.on_input(ctx, input) {
                 self.on_result(ctx, response);
@@ -280,7 +296,13 @@ impl Process for AdminClient {
                     ClientTimer::Application if self.phase == Phase::Done => return,
                     ClientTimer::Application => self.network.start(ctx),
                     ClientTimer::Operator => {
+                        if let Some(command) = self.command.take() {
+                            self.call.take().into_iter().for_each(|mut abandoned| abandoned.close(ctx));
+                            self.awaits_shell = true;
+                            self.shell.run(ctx, command);
+                        }
                         if let Some(request) = self.submitted.take() {
+                            self.awaits_shell = false;
                             self.definitions.clear();
                             self.is_operated = true;
                             self.start_call(ctx, request);

@@ -32,11 +32,12 @@ mod tests;
 mod visibility;
 mod zookeeper_shell;
 
-pub use admin::{AdminClient, AdminSpec, submit_deletion};
+pub use admin::{AdminClient, AdminSpec, submit_command, submit_deletion};
 pub use admin_call::API_TIMEOUT;
 pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed, TransformSpec};
 pub use producer::{KafkaProducer, Partitioner, Producer, ProducerSpec, SendResult, TxnClientSpec};
 pub use relay::Relay;
+pub use zookeeper_shell::ShellCommand;
 
 /// Identifies a client within its process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

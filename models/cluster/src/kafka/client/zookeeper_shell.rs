@@ -7,10 +7,40 @@ use faultline_types::time::Span;
 use crate::kafka::znode;
 use crate::messages::{Ctx, In, Message, Timer};
 use crate::zk::client::{ClientCnxnSocket, ZkClientEvent, ZkClientSpec, ZooKeeper};
-use crate::zk::protocol::{ANY_VERSION, Op, ZkError};
+use crate::zk::protocol::{ANY_VERSION, CreateMode, Op, OpResult, ZkError};
 
 /// `-timeout` of `ZooKeeperMain`.
 const SESSION_TIMEOUT: Span = Span::from_secs(30);
+
+/// A command of an operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum ShellCommand {
+    /// Deletes a znode, if it exists.
+    Delete(&'static str),
+    /// Creates a znode without data, unless it exists.
+    CreateEmpty(&'static str),
+    /// Reads `/controller_epoch`, and sets it to this value if it is lower.
+    RaiseControllerEpoch(i32),
+}
+
+impl ShellCommand {
+    fn first_request(self) -> Op {
+        match self {
+            Self::Delete(path) => Op::Delete { path: path.into(), version: ANY_VERSION },
+            Self::CreateEmpty(path) => Op::Create { path: path.into(), data: "".into(), mode: CreateMode::Persistent },
+            Self::RaiseControllerEpoch(_) => Op::GetData { path: znode::CONTROLLER_EPOCH.into(), watch: false },
+        }
+    }
+
+    fn next_request(self, result: &Result<OpResult, ZkError>) -> Option<Op> {
+        let (Self::RaiseControllerEpoch(epoch), Ok(OpResult::Data { data, stat })) = (self, result) else {
+            return None;
+        };
+        let write =
+            Op::SetData { path: znode::CONTROLLER_EPOCH.into(), data: epoch.to_string().into(), version: stat.version };
+        data.trim().parse().is_ok_and(|stored: i32| stored < epoch).then_some(write)
+    }
+}
 
 /// A ZooKeeper shell. It has a session only while a command is running.
 #[derive(Clone, Debug, Hash)]
@@ -19,19 +49,33 @@ pub(super) struct ZooKeeperShell {
     /// Id of the last ZooKeeper handle.
     handles: u32,
     zk: Option<ZooKeeper>,
+    command: ShellCommand,
+    /// Whether the last command has had its effect.
+    pub(super) has_succeeded: bool,
 }
 
 impl ZooKeeperShell {
     pub(super) fn new(servers: std::sync::Arc<[Address]>) -> Self {
-        Self { servers, handles: 0, zk: None }
+        Self { servers, handles: 0, zk: None, command: ShellCommand::Delete(znode::CONTROLLER), has_succeeded: false }
     }
 
     /// Runs `delete /controller`, which operators use to force a controller election. Ignored while a command is
     /// running.
     pub(super) fn delete_controller(&mut self, ctx: &mut Ctx<'_>) {
-        if self.zk.as_ref().is_some_and(ZooKeeper::is_alive) || self.servers.is_empty() {
+        if !self.zk.as_ref().is_some_and(ZooKeeper::is_alive) {
+            self.run(ctx, ShellCommand::Delete(znode::CONTROLLER));
+        }
+    }
+
+    /// Runs a command, in place of any that is running.
+    pub(super) fn run(&mut self, ctx: &mut Ctx<'_>, command: ShellCommand) {
+        if self.servers.is_empty() {
             return;
         }
+        if let Some(mut abandoned) = self.zk.take().filter(ZooKeeper::is_alive) {
+            abandoned.abandon(ctx, &mut Vec::new());
+        }
+        (self.command, self.has_succeeded) = (command, false);
         self.handles += 1;
         let spec = ZkClientSpec {
             servers: self.servers.clone(),
@@ -43,7 +87,7 @@ impl ZooKeeperShell {
         let mut zk = ZooKeeper::new(self.handles, spec);
         zk.start(ctx);
         let mut out = Vec::new();
-        zk.submit(ctx, delete(), &mut out);
+        zk.submit(ctx, command.first_request(), &mut out);
         self.zk = Some(zk);
         self.act(ctx, out);
     }
@@ -71,9 +115,15 @@ impl ZooKeeperShell {
                     // The outcome is unknown, so retry. At worst the retry finds no znode, or deletes the next
                     // controller's znode.
                     ZkClientEvent::Reply { result: Err(ZkError::ConnectionLoss), .. } => {
-                        zk.submit(ctx, delete(), &mut events);
+                        zk.submit(ctx, self.command.first_request(), &mut events);
                     }
-                    ZkClientEvent::Reply { .. } => zk.close(ctx, &mut events),
+                    ZkClientEvent::Reply { result, .. } => match self.command.next_request(&result) {
+                        Some(request) => _ = zk.submit(ctx, request, &mut events),
+                        None => {
+                            self.has_succeeded |= matches!(result, Ok(_) | Err(ZkError::NoNode | ZkError::NodeExists));
+                            zk.close(ctx, &mut events);
+                        }
+                    },
                     ZkClientEvent::Connected
                     | ZkClientEvent::Disconnected
                     | ZkClientEvent::Expired
@@ -82,8 +132,4 @@ impl ZooKeeperShell {
             }
         }
     }
-}
-
-fn delete() -> Op {
-    Op::Delete { path: znode::CONTROLLER.into(), version: ANY_VERSION }
 }

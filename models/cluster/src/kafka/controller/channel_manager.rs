@@ -15,7 +15,7 @@ use crate::messages::Ctx;
 
 /// The send threads.
 #[derive(Clone, Debug, Hash)]
-pub(super) struct ControllerChannelManager {
+pub(crate) struct ControllerChannelManager {
     config: Arc<BrokerConfig>,
     addresses: Addresses,
     threads: ChunkedMap<BrokerId, RequestSendThread>,
@@ -36,12 +36,12 @@ struct RequestSendThread {
 const PAUSE: Span = Span::from_ms(100);
 
 impl ControllerChannelManager {
-    pub(super) fn new(config: Arc<BrokerConfig>, addresses: Addresses) -> Self {
+    pub(crate) fn new(config: Arc<BrokerConfig>, addresses: Addresses) -> Self {
         Self { config, addresses, threads: ChunkedMap::new() }
     }
 
     /// Starts a send thread, unless there is one.
-    pub(super) fn add_broker(&mut self, broker: BrokerId) {
+    pub(crate) fn add_broker(&mut self, broker: BrokerId) {
         // An unknown broker can only have been registered manually, and gets no thread.
         let Some(address) = self.addresses.get(&broker) else { return };
         let socket_timeout = Span::from_ms(self.config.controller_socket_timeout_ms.into());
@@ -54,21 +54,21 @@ impl ControllerChannelManager {
     }
 
     /// Stops a send thread and drops its queue.
-    pub(super) fn remove_broker(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) {
+    pub(crate) fn remove_broker(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) {
         if let Some(mut thread) = self.threads.remove(&broker) {
             thread.channel.shut(ctx);
         }
     }
 
     /// Stops every send thread.
-    pub(super) fn shutdown(&mut self, ctx: &mut Ctx<'_>) {
+    pub(crate) fn shutdown(&mut self, ctx: &mut Ctx<'_>) {
         for mut thread in std::mem::take(&mut self.threads).into_values() {
             thread.channel.shut(ctx);
         }
     }
 
     /// Queues a request. Drops it if the broker has no thread; Kafka logs a warning.
-    pub(super) fn send(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId, request: Request) {
+    pub(crate) fn send(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId, request: Request) {
         if let Some(thread) = self.threads.get_mut(&broker) {
             thread.queue.push_back(request);
             thread.proceed(ctx, Span::from_ms(self.config.request_timeout_ms.into()));
@@ -76,23 +76,23 @@ impl ControllerChannelManager {
     }
 
     /// Returns TotalQueueSize. The head is not counted, because Kafka's thread has already dequeued it.
-    pub(super) fn total_queued(&self) -> u64 {
+    pub(crate) fn total_queued(&self) -> u64 {
         self.threads.values().map(|thread| thread.queue.len().saturating_sub(1) as u64).sum()
     }
 
     /// Whether `conn` is a connection of a send thread.
-    pub(super) fn owns(&self, conn: ConnId) -> bool {
+    pub(crate) fn owns(&self, conn: ConnId) -> bool {
         self.threads.values().any(|thread| thread.channel.conn() == Some(conn))
     }
 
     /// Returns the requests queued for a broker, including the one in flight.
     #[cfg(test)]
-    pub(super) fn queued(&self, broker: BrokerId) -> impl Iterator<Item = &Request> {
+    pub(crate) fn queued(&self, broker: BrokerId) -> impl Iterator<Item = &Request> {
         self.threads.get(&broker).into_iter().flat_map(|thread| &thread.queue)
     }
 
     /// Handles a connection event. Returns the broker, the request and its response, if the event carried one.
-    pub(super) fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<(BrokerId, Request, Response)> {
+    pub(crate) fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<(BrokerId, Request, Response)> {
         let conn = input.conn();
         let broker = *self.threads.iter().find(|(_, thread)| thread.channel.conn() == Some(conn))?.0;
         let event = self.threads.get_mut(&broker)?.channel.on_input(ctx, input);
@@ -100,7 +100,7 @@ impl ControllerChannelManager {
     }
 
     /// Handles a channel's timer.
-    pub(super) fn on_timer(&mut self, ctx: &mut Ctx<'_>, timer: ChannelTimer) {
+    pub(crate) fn on_timer(&mut self, ctx: &mut Ctx<'_>, timer: ChannelTimer) {
         let ChannelId::ControllerTo(broker) = timer.channel else { return };
         let Some(thread) = self.threads.get_mut(&broker) else { return };
         let event = thread.channel.on_timer(ctx, timer.kind);

@@ -34,7 +34,7 @@ mod thread;
 
 use std::sync::Arc;
 
-use self::channel_manager::ControllerChannelManager;
+pub(super) use self::channel_manager::ControllerChannelManager;
 use self::context::ControllerContext;
 pub(super) use self::log_dir_events::log_dir_event;
 use self::metrics::InProgress;

@@ -1,7 +1,7 @@
 //! `processAllocateProducerIds`: blocks of producer ids from `/latest_producer_id_block` (`ZkProducerIdManager`).
 
 use faultline_types::id::BrokerId;
-use serde::{Deserialize, Serialize};
+use faultline_types::kafka::migration::ProducerIdBlockZnode;
 
 use super::KafkaController;
 use super::lifecycle::unexpected;
@@ -12,15 +12,6 @@ use crate::zk::protocol::{Op, OpResult, ZkError};
 
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
 const BLOCK: u32 = 1000;
-
-/// Content of `/latest_producer_id_block`: the last block allocated.
-#[derive(Serialize, Deserialize)]
-struct ProducerIdBlockZnode {
-    version: u32,
-    broker: i32,
-    block_start: String,
-    block_end: String,
-}
 
 impl KafkaController {
     pub(super) fn allocate_producer_ids(

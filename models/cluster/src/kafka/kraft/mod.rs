@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `raft` | a node of the quorum |
 //! | `controller` | the state machine on top of it: brokers, partitions, leaders |
+//! | `migration` | the driver of a migration from ZooKeeper |
 //! | `server` | the controller process (`process.roles=controller`) |
 //! | `records`, `image`, `snapshot` | the log's records, the state they produce, and snapshots of that state |
 //! | `voters` | the voter set, with each voter's directory id |
@@ -11,6 +12,7 @@
 //! | `rules` | version-dependent behaviour |
 
 pub mod controller;
+pub mod migration;
 pub mod raft;
 pub mod server;
 #[cfg(test)]

@@ -7,11 +7,13 @@ use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::ConnId;
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::kafka::migration::{MigrationEvent, NodeMode};
 use faultline_types::observation::Observation;
 use faultline_types::process::{Input, Loss, Process, TERMINATED};
 use faultline_types::random::Random;
 
 use super::controller::QuorumController;
+use super::migration::{Driver, DriverSpec, Io};
 use super::raft::{Raft, RaftSpec};
 use crate::kafka::channel::{ChannelId, ConnInput};
 use crate::kafka::config::BrokerConfig;
@@ -40,13 +42,36 @@ pub struct Controller {
     controller: QuorumController,
     /// The configuration and version name that the next start uses.
     installed: Option<(Arc<ControllerSpec>, Arc<str>)>,
+    /// The migration properties in the node's file, which the next start reads.
+    migration: Option<Arc<DriverSpec>>,
+    /// Whether those properties have changed since the last start.
+    has_new_mode: bool,
+    driver: Option<Box<Driver>>,
+}
+
+/// Sets `zookeeper.metadata.migration.enable` and `zookeeper.connect` for a controller's next start, or removes them.
+pub fn configure_migration(controller: &mut Controller, migration: Option<DriverSpec>) {
+    (controller.migration, controller.has_new_mode) = (migration.map(Arc::new), true);
+}
+
+/// Returns the offset that a controller has stored in `/migration`, if it is active and its dual write works.
+pub fn dual_write_offset(controller: &Controller) -> Option<i64> {
+    controller.driver.as_ref().filter(|_| controller.is_active_controller())?.written_offset()
 }
 
 impl Controller {
     /// Creates a controller with a freshly formatted disk.
     pub fn new(spec: ControllerSpec) -> Self {
         let raft = Raft::new(spec.raft.clone());
-        Self { controller: new_controller(&spec), spec: Arc::new(spec), raft, installed: None }
+        Self {
+            controller: new_controller(&spec),
+            spec: Arc::new(spec),
+            raft,
+            installed: None,
+            migration: None,
+            has_new_mode: false,
+            driver: None,
+        }
     }
 
     /// Installs other binaries or properties, which take effect at the next start. `version` names the binaries.
@@ -61,7 +86,7 @@ impl Controller {
 
     /// Returns whether it considers itself the active controller: the live value of its ActiveControllerCount gauge.
     pub fn is_active_controller(&self) -> bool {
-        self.controller.is_active()
+        self.controller.is_in_charge()
     }
 
     /// Returns whether it knows a quorum leader and has learned the high watermark from it.
@@ -80,6 +105,11 @@ impl Controller {
     }
 
     fn dispatch(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        let input = match &mut self.driver {
+            Some(driver) => driver.on_input(ctx, input),
+            None => Some(input),
+        };
+        let Some(input) = input else { return };
         match input {
             Input::Start => {
                 if let Some((spec, version)) = self.installed.take() {
@@ -89,6 +119,7 @@ impl Controller {
                     self.crash(Loss::Memory, ctx.random);
                 }
                 ctx.listen(CONTROLLER_PORT);
+                self.start_driver(ctx);
                 self.raft.start(ctx);
             }
             Input::Terminate => self.raft.stop(ctx),
@@ -114,6 +145,36 @@ impl Controller {
             }
             // Inputs that a controller does not handle.
             Input::Accepted { .. } | Input::Message { .. } | Input::Timer { .. } | Input::Datagram { .. } => {}
+        }
+    }
+
+    fn start_driver(&mut self, ctx: &mut Ctx<'_>) {
+        if std::mem::take(&mut self.has_new_mode) {
+            let mode = if self.migration.is_some() { NodeMode::Migrating } else { NodeMode::Kraft };
+            ctx.observe(Observation::Migration { event: MigrationEvent::Restarted { mode } });
+        }
+        self.controller.is_migrating = self.migration.is_some();
+        self.driver = self.migration.as_ref().map(|own| Box::new(Driver::new(&self.spec, own)));
+        self.driver.iter_mut().for_each(|driver| driver.start(ctx));
+    }
+
+    /// Passes the Raft layer's events to the controller and the migration driver, until they cause no more.
+    fn drain_events(&mut self, ctx: &mut Ctx<'_>) {
+        let Self { raft, controller, driver, .. } = self;
+        let mut next = raft.next_event();
+        loop {
+            while let Some(event) = next {
+                driver.iter_mut().for_each(|driver| driver.on_event(&event));
+                controller.on_event(ctx, raft, event);
+                next = raft.next_event();
+            }
+            let Some(driver) = driver else { return };
+            controller.register_controllers(ctx, raft);
+            driver.run(&mut Io { ctx, raft, controller });
+            next = raft.next_event();
+            if next.is_none() {
+                return;
+            }
         }
     }
 
@@ -155,9 +216,7 @@ impl Process for Controller {
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         self.dispatch(input, ctx);
-        while let Some(event) = self.raft.next_event() {
-            self.controller.on_event(ctx, &mut self.raft, event);
-        }
+        self.drain_events(ctx);
         if self.raft.has_stopped(ctx.now) {
             ctx.exit(TERMINATED);
         } else if self.controller.metadata_version() > self.spec.raft.rules.supported_version {
@@ -168,6 +227,7 @@ impl Process for Controller {
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         let old = std::mem::replace(&mut self.controller, new_controller(&self.spec));
         self.controller.quorum_supports = old.quorum_supports;
+        self.driver = None;
         self.raft.crash(loss, random)
     }
 

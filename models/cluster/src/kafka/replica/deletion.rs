@@ -14,6 +14,11 @@ impl ReplicaManager {
         self.partitions.iter().map(|(id, partition)| (id, partition.topic_id))
     }
 
+    /// Returns the topic id of a log.
+    pub(crate) fn topic_id(&self, id: TopicPartition) -> Option<TopicId> {
+        self.partitions.get(id).map(|partition| partition.topic_id)
+    }
+
     /// Deletes replicas because the metadata log no longer assigns them to this broker (`ReplicaManager.applyDelta`).
     pub(crate) fn delete_replicas(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, replicas: &[TopicPartition]) {
         replicas.iter().for_each(|id| self.delete_replica(ctx, *id, None));

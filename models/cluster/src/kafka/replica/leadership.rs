@@ -109,9 +109,17 @@ impl ReplicaManager {
         }
         moved.iter().for_each(|(id, _)| self.remove_fetcher(*id));
         for (id, leader) in moved {
-            self.add_fetcher(id, leader);
+            if !self.shared.is_shutting_down {
+                self.add_fetcher(id, leader);
+            }
             self.note_leadership(id, false);
         }
+    }
+
+    /// Starts no fetcher from now on. A KRaft controller sends no StopReplica to a ZooKeeper-mode broker that shuts
+    /// down, so this alone keeps the leaders from waiting for it.
+    pub(crate) fn stop_adding_fetchers(&mut self) {
+        self.shared.is_shutting_down = true;
     }
 
     /// Handles StopReplica: stops following, and deletes the replica if requested. A leader epoch below the current one

@@ -190,6 +190,7 @@ impl ReplicaManager {
                 wakes_at_setup_timeout: false,
                 broker_epoch: None,
                 timer_phase: TimerPhase::FromStart,
+                is_shutting_down: false,
             },
             addresses,
             controller_epoch: 0,

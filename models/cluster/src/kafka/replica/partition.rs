@@ -58,6 +58,8 @@ pub(super) struct Shared {
     /// The epoch that this broker's fetches carry, in KRaft mode (KIP-903).
     pub(super) broker_epoch: Option<i64>,
     pub(super) timer_phase: TimerPhase,
+    /// Whether the broker starts no more fetchers (`ReplicaManager.isShuttingDown`).
+    pub(super) is_shutting_down: bool,
 }
 
 impl Shared {

@@ -88,7 +88,7 @@ impl RemoteReplica {
     /// Returns whether it may join the ISR (`Partition.isReplicaIsrEligible`): its broker is neither fenced nor
     /// shutting down (KIP-841), and its last fetch came from the incarnation that is registered now (KIP-903).
     pub(super) fn is_isr_eligible(&self, cache: &MetadataCache) -> bool {
-        cache.may_join_isr(self.id) && self.broker_epoch == cache.broker_epoch(self.id)
+        cache.may_join_isr(self.id) && cache.broker_epoch(self.id).is_none_or(|it| self.broker_epoch == Some(it))
     }
 
     /// Returns when the follower was last caught up (`lastCaughtUpTimeMs`).

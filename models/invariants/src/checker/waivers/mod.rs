@@ -72,7 +72,7 @@ impl<'a> Waivers<'a> {
             return Some(Permit::NoSurvivingQuorum);
         }
         let roster = &self.views.roster;
-        let is_kraft = roster.config.checks_broker_epochs();
+        let is_kraft = self.checker.is_kraft_in_charge();
         let controller = match self.controllers[..] {
             [only] if roster.node(only) == self.views.store.controller() => Some(only),
             _ => None,

@@ -59,6 +59,11 @@ impl StoreView {
         self.read.supported.iter().map(|(broker, version)| (*broker, *version))
     }
 
+    /// Forgets the metadata log of a quorum that has been removed.
+    pub(crate) fn forget_log(&mut self) {
+        self.read = Read::default();
+    }
+
     /// Rewinds to `end` after the quorum lost committed records, which others will replace.
     pub(crate) fn rewind_to(&mut self, end: u64) {
         self.read.next_offset = self.read.next_offset.min(end);
@@ -148,6 +153,9 @@ impl StoreView {
             | Record::Topic(_)
             | Record::TopicId { .. }
             | Record::Voters(_)
+            | Record::Migration(_)
+            | Record::ZkBroker(_)
+            | Record::RegisterController(_)
             | Record::OfflineReplicas { .. } => {}
         }
     }

@@ -2,8 +2,9 @@
 //!
 //! The view applies [`StoreChange`]s in commit order, each with its position in that order. [`znodes`] derives them
 //! from ZooKeeper transactions, where the position is the zxid, and [`metadata_log`] from KRaft records, where it is
-//! the offset.
+//! the offset. In a migration, [`adopt`] moves the view from one store to the other.
 
+mod adopt;
 mod metadata_log;
 mod topics;
 mod znodes;
@@ -20,6 +21,8 @@ use self::metadata_log::Read;
 use self::topics::Topics;
 use self::znodes::Sessions;
 use crate::config::Roster;
+
+pub(crate) use self::adopt::Takeover;
 
 /// A change to the stored metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -39,6 +39,14 @@ impl StoreView {
         self.topics.on_committed();
     }
 
+    /// Applies only a transaction's effect on sessions, which is all that counts while ZooKeeper is not authoritative.
+    pub(crate) fn apply_sessions(&mut self, txn: &Txn) {
+        if let (TxnBody::CloseSession { .. }, Err(index)) = (&txn.body, self.sessions.ended.binary_search(&txn.session))
+        {
+            self.sessions.ended.insert(index, txn.session);
+        }
+    }
+
     fn apply_body(&mut self, body: &TxnBody, txn: &Txn, roster: &mut Arc<Roster>, out: &mut Vec<StoreEvent>) {
         let at = txn.zxid.0;
         match body {
@@ -65,9 +73,7 @@ impl StoreView {
             }
             TxnBody::Delete { path } => self.deleted(path, at, roster, out),
             TxnBody::CloseSession { ephemerals } => {
-                if let Err(index) = self.sessions.ended.binary_search(&txn.session) {
-                    self.sessions.ended.insert(index, txn.session);
-                }
+                self.apply_sessions(txn);
                 let counts = |path: &Path| znode::parse_broker_path(path).is_some() || ephemerals::is_ephemeral(path);
                 if self.sessions.expiring.binary_search(&txn.session).is_ok() && ephemerals.iter().any(counts) {
                     self.summary.sessions_expired += 1;

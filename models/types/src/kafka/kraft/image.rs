@@ -9,6 +9,7 @@ use crate::id::{BrokerId, Topic, TopicId, TopicPartition};
 use crate::kafka::assignment::Assignment;
 use crate::kafka::by_partition::ByPartition;
 use crate::kafka::dynamic_config::{DynamicConfigs, Properties, Resource};
+use crate::kafka::migration::MigrationState;
 use crate::kafka::protocol::LeaderAndIsr;
 
 /// A broker's registration.
@@ -64,6 +65,11 @@ pub struct Image {
     /// See [`Record::SupportedVersion`].
     supported: BTreeMap<BrokerId, MetadataVersion>,
     metadata_version: Option<MetadataVersion>,
+    migration: Option<MigrationState>,
+    /// The registered brokers that run in ZooKeeper mode.
+    zk_brokers: BTreeSet<BrokerId>,
+    /// The controllers that are ready for a migration.
+    controllers: BTreeSet<BrokerId>,
 }
 
 impl Image {
@@ -78,6 +84,7 @@ impl Image {
                 let shutting_down = *shutting_down;
                 let registration = Registration { broker_epoch, incarnation, fenced, shutting_down, offset };
                 self.supported.remove(broker);
+                self.zk_brokers.remove(broker);
                 if self.brokers.insert(*broker, registration).is_some_and(|old| old.incarnation != incarnation) {
                     self.offline.retain(|(owner, _)| owner != broker);
                 }
@@ -126,12 +133,16 @@ impl Image {
             Record::RemoveTopic(topic) => self.remove_topic(*topic),
             Record::UnregisterBroker(broker) => {
                 self.brokers.remove(broker);
+                self.zk_brokers.remove(broker);
                 self.offline.retain(|(owner, _)| owner != broker);
             }
             Record::SupportedVersion { broker, supported } => {
                 self.supported.insert(*broker, *supported);
             }
             Record::MetadataVersion(level) => self.metadata_version = Some(*level),
+            Record::Migration(state) => self.migration = Some(*state),
+            Record::ZkBroker(broker) => _ = self.zk_brokers.insert(*broker),
+            Record::RegisterController(node) => _ = self.controllers.insert(*node),
         }
     }
 
@@ -195,6 +206,21 @@ impl Image {
     /// Returns the finalised `metadata.version`; `None` means the level that the cluster was formatted with.
     pub fn metadata_version(&self) -> Option<MetadataVersion> {
         self.metadata_version
+    }
+
+    /// Returns the state of the migration from ZooKeeper; `None` if the cluster was created in KRaft mode.
+    pub fn migration(&self) -> Option<MigrationState> {
+        self.migration
+    }
+
+    /// Iterates over the registrations of ZooKeeper-mode brokers.
+    pub fn zk_brokers(&self) -> impl Iterator<Item = (BrokerId, &Registration)> {
+        self.zk_brokers.iter().filter_map(|id| Some((*id, self.broker(*id)?)))
+    }
+
+    /// Returns whether a controller has registered as ready for a migration.
+    pub fn has_controller(&self, node: BrokerId) -> bool {
+        self.controllers.contains(&node)
     }
 
     /// Returns a broker's registration.

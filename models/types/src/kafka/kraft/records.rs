@@ -11,6 +11,7 @@ use crate::fingerprint::Fingerprint;
 use crate::id::{BrokerId, Topic, TopicId, TopicPartition};
 use crate::kafka::assignment::Assignment;
 use crate::kafka::dynamic_config::{PropertyChanges, Resource};
+use crate::kafka::migration::MigrationState;
 use crate::kafka::protocol::LeaderAndIsr;
 
 crate::numbered! {
@@ -138,6 +139,12 @@ crate::numbered! {
         } = 16,
         /// An operator finalised a level of `metadata.version` (`FeatureLevelRecord`).
         MetadataVersion(MetadataVersion) = 17,
+        /// A migration from ZooKeeper has reached a state (`ZkMigrationStateRecord`).
+        Migration(MigrationState) = 18,
+        /// Follows [`Record::RegisterBroker`] if the broker runs in ZooKeeper mode.
+        ZkBroker(BrokerId) = 19,
+        /// A controller is ready for a migration (`RegisterControllerRecord`).
+        RegisterController(BrokerId) = 20,
     }
 }
 
@@ -181,7 +188,10 @@ impl Record {
             | Self::RemoveTopic(_)
             | Self::UnregisterBroker(_)
             | Self::SupportedVersion { .. }
-            | Self::MetadataVersion(_) => 26,
+            | Self::MetadataVersion(_)
+            | Self::Migration(_)
+            | Self::ZkBroker(_)
+            | Self::RegisterController(_) => 26,
             Self::Voters(voters) => 20 + 60 * voters.len() as u32,
         }
     }

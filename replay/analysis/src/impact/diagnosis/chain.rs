@@ -94,7 +94,7 @@ impl Chain {
     }
 
     pub(in crate::impact) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> Cause {
-        Cause { text: self.text(state), ..self.reason.cause(explains, at, state) }
+        Cause { text: self.text(&state.as_of(at)), ..self.reason.cause(explains, at, state) }
     }
 
     /// Returns sentences on the hops, the condition and the faults.

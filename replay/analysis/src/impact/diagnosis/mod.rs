@@ -6,6 +6,7 @@
 
 mod chain;
 mod harm;
+mod migration;
 mod mirrors;
 mod quorum;
 mod reads;

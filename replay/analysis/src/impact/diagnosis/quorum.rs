@@ -8,6 +8,7 @@ use faultline_types::time::{Instant, Span};
 use super::chain::Hop;
 use super::harm::{Finding, worst};
 use super::{Chain, Diagnosis, Reason};
+use crate::impact::migration::Hazard;
 
 /// Time that a broker may need to reach the quorum again after a fault.
 const AFTERMATH: Span = Span::from_secs(5);
@@ -76,6 +77,9 @@ impl Diagnosis<'_> {
     pub(super) fn no_quorum(&self) -> Option<Chain> {
         let state = self.state;
         self.session_servers.is_empty().then(|| {
+            if self.is_quorum_being_removed() {
+                return Reason::Migration(Hazard::NoController).into();
+            }
             let is_lost = |voter: &&ProcessId| !state.is_running(**voter) || state.without_vote.contains(voter);
             let votes = state.voters.iter().map(|voter| state.votes(*voter)).max().unwrap_or(0);
             let all = state.voters.len();

@@ -5,6 +5,7 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::time::Span;
 
 use super::harm::Harm;
+use crate::impact::migration::Hazard;
 use crate::impact::obstacle::Obstacle;
 use crate::impact::state::{Absence, MinIsr};
 use crate::impact::transactions::Blocker;
@@ -199,6 +200,7 @@ pub(in crate::impact) enum Reason {
         absence: Option<Absence>,
     },
     Operation(Obstacle),
+    Migration(Hazard),
     /// A producer's records wait for its transaction, not for their partition.
     Transaction {
         producer: ProcessId,

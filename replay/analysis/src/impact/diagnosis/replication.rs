@@ -23,7 +23,7 @@ impl Diagnosis<'_> {
         let leading = self.leading(wait);
         let in_sync = leading.as_ref().map_or(partition.isr.len(), |it| it.in_sync);
         if in_sync < self.state.min_isr(id).value {
-            return Some((self.small_isr(wait, in_sync), Span::MAX));
+            return Some((self.or_uninformed(self.small_isr(wait, in_sync), wait), Span::MAX));
         }
         // The next record is certain to wait for an unreachable member, even where no record is waiting now.
         let unreachable = partition.isr.iter().copied().filter(|member| self.outage(*member, leader).is_some());
@@ -35,6 +35,7 @@ impl Diagnosis<'_> {
             Some(harm) => (harm.clone().chain(), harm.cost),
             None => self.idle_follower(wait, follower).map_or((Chain::unknown(), Span::ZERO), |it| (it, Span::MAX)),
         };
+        let chain = if cost == Span::MAX || !chain.is_known() { self.or_uninformed(chain, wait) } else { chain };
         Some((chain.behind(Hop::Follower(follower)), cost))
     }
 

@@ -53,7 +53,9 @@ impl Diagnosis<'_> {
         let is_serving = |replica: &ProcessId| partition.isr.contains(replica) && state.is_running(*replica);
         let is_complete = partition.replicas.iter().all(is_serving);
         let obstacle = self.without_leader(id).or_else(|| self.outside_isr(id, partition).filter(|_| !is_complete));
-        obstacle.map(Reason::Operation).or_else(|| {
+        let uninformed =
+            || Some(self.uninformed(self.wait(partition.leader?, id, state.now).filter(|_| !is_complete)?)?.reason);
+        obstacle.map(Reason::Operation).or_else(uninformed).or_else(|| {
             let leader = partition.leader.filter(|leader| self.has_session(*leader));
             let is_away = |replica: &ProcessId| {
                 !self.has_session(*replica) || leader.is_some_and(|leader| !state.reaches(leader, *replica))

@@ -90,6 +90,10 @@ impl Diagnosis<'_> {
 
     /// Explains a wait for a leader that the client cannot reach, or that no longer leads.
     pub(super) fn lost_leader(&self, wait: Wait) -> Option<Chain> {
+        Some(self.or_uninformed(self.missing_leader(wait)?, wait))
+    }
+
+    fn missing_leader(&self, wait: Wait) -> Option<Chain> {
         let Wait { client, id, partition, leader, since } = wait;
         let Some(outage) = self.outage(client, leader) else {
             let chain = match self.facts?.replica(leader, id) {

@@ -104,7 +104,7 @@ impl Targets<'_> {
         let at = read_beginning(&mut fields, entries);
         // Without a kind, the other fields cannot be validated.
         let Some(kind) = fields.required("fault").and_then(|kind| read_kind(&kind)) else { return };
-        if self.scenario.cluster.kafka.quorum.is_some() && matches!(kind.word, "auth-failed" | "delete-controller") {
+        if self.scenario.cluster.kafka.is_kraft() && matches!(kind.word, "auth-failed" | "delete-controller") {
             item.error("this fault needs ZooKeeper, and the cluster runs in KRaft mode");
         }
         let length = read_length(kind, &mut fields);

@@ -97,7 +97,9 @@ impl<'t, 'f> Given<'t, 'f> {
             ProcessSelector::Controller => controllers.next().is_some(),
             _ => false,
         };
-        if !is_controller {
+        if self.migrates() {
+            self.fields.item().error("a migration needs a static quorum, whose voters cannot change");
+        } else if !is_controller {
             self.fields.item().error("only a KRaft controller can be added to or removed from the voters");
         }
         self.process
@@ -105,9 +107,14 @@ impl<'t, 'f> Given<'t, 'f> {
 
     /// Checks that the cluster is in KRaft mode.
     pub(crate) fn quorum(&self) {
-        if self.targets.deployment.controllers().next().is_none() {
+        if self.targets.deployment.controllers().next().is_none() || self.migrates() {
             self.fields.item().error("only a cluster in KRaft mode has a kraft.version; set `mode: kraft`");
         }
+    }
+
+    fn migrates(&self) -> bool {
+        let deployment = &self.targets.deployment;
+        deployment.controllers().next().is_some() && deployment.zookeepers().next().is_some()
     }
 
     /// Reads an optional keyword.

@@ -18,6 +18,7 @@ use super::super::unsupported;
 use crate::cluster::Broker;
 use crate::fault::Kind;
 use crate::nearest::{after_hint, hint};
+use crate::operation::migration::{Goal, MigrationStep, Mistake};
 use crate::operation::table::StepKind;
 use crate::operation::{Condition, DEFAULT_GRACE, DEFAULT_TIMEOUT, Operation, Partitions, Roll, Step};
 use crate::scenario::Scenario;
@@ -222,14 +223,64 @@ impl StepFields<'_, '_> {
         Roll { nodes, version, properties, until, timeout, grace: self.bounded("grace", DEFAULT_GRACE) }
     }
 
+    /// Reads a `migrate` or `roll-back-migration` step. Its default goal is the last of `goals`.
+    pub(crate) fn migration(&mut self, goals: &[(&str, Goal)], mistakes: &[(&str, Mistake)]) -> Option<Operation> {
+        let kafka = &self.scenario.cluster.kafka;
+        if !kafka.migrates() {
+            let why = match kafka.is_kraft() {
+                true => "the cluster already runs in KRaft mode",
+                false => "list the new controllers in `kafka.migration.controllers`",
+            };
+            return fail(self.fields.item(), format!("this step needs a cluster that migrates: {why}"));
+        }
+        let goal = self.fields.optional("to").map_or(goals.last().map(|it| it.1), |item| item.choice(goals))?;
+        let mut nodes = Vec::new();
+        for item in self.fields.optional("nodes").iter().flat_map(Item::list) {
+            let valid: Vec<BrokerId> = match goal {
+                Goal::Quorum | Goal::BackToZooKeeperController => {
+                    return fail(
+                        &item,
+                        format!("`to: {}` ends without a rolling restart, so it has no `nodes`", goal.word()),
+                    );
+                }
+                Goal::Finalized => kafka.quorum.iter().flat_map(|it| &it.controllers).map(|it| it.id).collect(),
+                _ => kafka.brokers.iter().map(|it| it.id).collect(),
+            };
+            let ids = valid.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+            let expected = format!("a node that `to: {}` restarts: {ids}", goal.word());
+            let node =
+                item.parsed(&expected, |text| text.parse().ok().map(BrokerId).filter(|id| valid.contains(id)))?;
+            if nodes.contains(&node) {
+                return fail(&item, format!("node {node} is listed twice"));
+            }
+            nodes.push(node);
+        }
+        let mut made = BTreeSet::new();
+        for item in self.fields.optional("mistakes").iter().flat_map(Item::list) {
+            let mistake = item.choice(mistakes)?;
+            if mistake == Mistake::FinalizeEarly && goal != Goal::Finalized {
+                return fail(&item, "`finalize-early` needs `to: finalized`");
+            }
+            made.insert(mistake);
+        }
+        let (timeout, grace) = (self.timeout(), self.bounded("grace", DEFAULT_GRACE));
+        Some(Operation::Migrate(MigrationStep { goal, nodes, mistakes: made.into_iter().collect(), timeout, grace }))
+    }
+
     /// Reads a Kafka version of the cluster's mode. An upgrade requires one, and stores it in full.
     pub(crate) fn version(&mut self, is_upgrade: bool) -> Option<String> {
         let item = if is_upgrade { self.fields.required("version") } else { self.fields.optional("version") }?;
         let text = item.text("a Kafka version")?;
-        let parsed = match self.scenario.cluster.kafka.quorum {
+        let parsed = match self.scenario.cluster.kafka.kraft_quorum() {
             Some(_) => KraftRelease::parse(text).map(|release| release.to_string()),
             None => KafkaRelease::parse(text).map(|release| release.to_string()),
         };
+        let parsed = parsed.and_then(|full| match self.scenario.cluster.kafka.migrates() {
+            true => {
+                KraftRelease::parse(text).map(|_| full).map_err(|_| "a version that can migrate: 3.6 to 3.9".to_owned())
+            }
+            false => Ok(full),
+        });
         match parsed {
             Ok(full) => Some(if is_upgrade { full } else { text.to_owned() }),
             Err(expected) => fail(&item, format!("`{text}` is not valid in this mode; expected {expected}")),

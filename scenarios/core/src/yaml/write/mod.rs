@@ -211,7 +211,7 @@ fn disk(disk: &Disk) -> String {
 
 fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
     let host = |host| scalar(topology.host_name(host));
-    let quorum = cluster.kafka.quorum.as_ref();
+    let quorum = cluster.kafka.kraft_quorum();
     out.map("zookeeper", |out| {
         if quorum.is_some() {
             return;
@@ -269,6 +269,14 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
                 out.field(name, format!("[{}]", ids.join(", ")));
             }
         }
+        if let Some(quorum) = kafka.quorum.as_ref().filter(|_| kafka.migrates()) {
+            out.map("migration", |out| {
+                options(out, changed(&quorum.config.values(), &QuorumConfig::default().values()));
+                out.map("controllers", |out| {
+                    quorum.controllers.iter().for_each(|it| out.field(it.id, inline(&[("host", host(it.host))])));
+                });
+            });
+        }
         let all: Vec<_> = cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
         out.map("brokers", |out| {
             for broker in &kafka.brokers {
@@ -294,7 +302,7 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
 /// Returns the options in which the controllers differ from `of_all`. Misplaced options are written for the nodes that
 /// originally set them, so that the written file gives the same warnings.
 fn controller_options(kafka: &Kafka, of_all: &mut Vec<(&'static str, String)>) -> Vec<(&'static str, String)> {
-    let (Some(quorum), Some(broker)) = (&kafka.quorum, kafka.brokers.first()) else { return Vec::new() };
+    let (Some(quorum), Some(broker)) = (kafka.kraft_quorum(), kafka.brokers.first()) else { return Vec::new() };
     let mut own = changed(&quorum.config.values(), &quorum.of_brokers().values());
     for (name, effective) in [broker.config.values(), quorum.config.values()].concat() {
         let Some(misplaced) = quorum.misplaced.iter().find(|it| it.option == name) else { continue };

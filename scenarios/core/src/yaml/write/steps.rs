@@ -7,6 +7,7 @@ use faultline_types::time::Span;
 
 use super::faults::{Written, span};
 use super::{inline, quoted, scalar};
+use crate::operation::migration::MigrationStep;
 use crate::operation::{DEFAULT_GRACE, DEFAULT_TIMEOUT, Operation, Partitions, Roll, Step};
 use crate::units::show_rate_of_bytes;
 use crate::workload::{TopicSpec, Workload};
@@ -87,6 +88,14 @@ pub(crate) fn step(step: &Step, workload: &Workload) -> Written {
         Operation::FinalizeUpgrade { version, timeout: limit } => {
             vec![version.as_ref().map(|version| ("version", quoted(version))), timeout(limit)]
         }
+        Operation::Migrate(MigrationStep { goal, nodes, mistakes, timeout: limit, grace }) => vec![
+            Some(("to", goal.word().to_owned())),
+            (!nodes.is_empty()).then(|| ("nodes", list(nodes))),
+            (!mistakes.is_empty())
+                .then(|| ("mistakes", list(&mistakes.iter().map(|it| it.word()).collect::<Vec<_>>()))),
+            timeout(limit),
+            (*grace != DEFAULT_GRACE).then(|| span("grace", *grace)),
+        ],
         Operation::Wait { until, timeout: limit } => vec![Some(("until", until.word().to_owned())), timeout(limit)],
     };
     fields.into_iter().chain([flag("continue_on_error", step.continue_on_error)]).flatten().collect()

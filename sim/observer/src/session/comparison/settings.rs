@@ -32,7 +32,7 @@ impl Expected {
         let of_quorum = Vec::from_iter(of_quorum.flat_map(QuorumConfig::values));
         let is_read = |name: &str| match kafka.kraft_release().reader(name) {
             // With eligible leader replicas, the brokers report the cluster default, which overrides every file.
-            _ if kafka.quorum.is_none() || name == MIN_ISR => broker.is_some(),
+            _ if !kafka.is_kraft() || name == MIN_ISR => broker.is_some(),
             Reader::Brokers => broker.is_some(),
             Reader::Controllers => is_controller,
             Reader::EveryNode => broker.is_some() || of_quorum.iter().any(|(known, _)| *known == name),

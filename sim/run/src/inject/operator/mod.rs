@@ -3,6 +3,7 @@
 //! [`procedure`] expands a step into primitive [`Action`]s. Requests go through the cluster's admin client, so they
 //! meet the faults of the network. Processes are stopped and started directly, as by a supervisor on their host.
 
+mod migration;
 mod nodes;
 mod plan;
 mod procedure;
@@ -44,11 +45,19 @@ enum Action {
     /// Deletes the records below an offset, or without one below the high watermark.
     DeleteRecords(Vec<TopicPartition>, Option<u64>),
     /// Polls until a condition is true and, if given, a broker is live.
-    Await { until: Condition, live: Option<BrokerId>, timeout: Span },
+    Await {
+        until: Condition,
+        live: Option<BrokerId>,
+        timeout: Span,
+    },
     /// Waits until a node's processes are ready.
-    AwaitProcess { node: BrokerId, timeout: Span },
+    AwaitProcess {
+        node: BrokerId,
+        timeout: Span,
+    },
     /// Acts on a node's processes.
     Node(BrokerId, NodeAction),
+    Migration(migration::MigrationAction),
 }
 
 /// The reason why a step ends early.
@@ -62,6 +71,8 @@ struct Progress {
     since: Instant,
     /// Time at which the request in flight was submitted.
     asked: Option<Instant>,
+    /// The offset of the metadata log that the action waits for.
+    offset: Option<u64>,
 }
 
 /// A step in progress.
@@ -167,7 +178,7 @@ impl Injector {
     ) -> Result<Option<Span>, Abort> {
         while let Some(action) = running.actions.front() {
             let is_new = running.progress.is_none();
-            let progress = running.progress.get_or_insert(Progress { since: sim.now(), asked: None });
+            let progress = running.progress.get_or_insert(Progress { since: sim.now(), asked: None, offset: None });
             let mut next = Vec::new();
             match action {
                 Action::Call(request, then) => {
@@ -204,6 +215,11 @@ impl Injector {
                         }
                         let detail = format!("after {}, node {node} is not ready", say_span(timeout));
                         return Err(Abort(StepOutcome::TimedOut, detail));
+                    }
+                }
+                Action::Migration(action) => {
+                    if let Some(wait) = action.proceed(progress, &mut operator.nodes, cluster, sim)? {
+                        return Ok(Some(wait));
                     }
                 }
                 Action::Node(node, action) => {

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_cluster::kafka::broker;
+use faultline_cluster::kafka::kraft::server::{self, Controller};
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::Scenario;
@@ -9,6 +11,7 @@ use faultline_scenario::cluster::{Kafka, effective_properties};
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::dynamic_config::Properties;
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::kafka::migration::{MigrationEvent, NodeMode};
 use faultline_types::observation::Observation;
 use faultline_types::time::Span;
 
@@ -26,6 +29,8 @@ pub(super) enum NodeAction {
     Stop { grace: Span },
     /// Installs a version and properties for the next start.
     Install { version: Option<String>, properties: Properties },
+    /// Changes the node's mode for the next start, in a migration.
+    SetMode(NodeMode),
     /// Starts a node that was stopped.
     Start,
     /// Starts a standby broker.
@@ -45,6 +50,12 @@ pub(super) struct Nodes {
     removed: BTreeSet<BrokerId>,
     /// Brokers that now run on their replacement hosts.
     replaced: BTreeSet<BrokerId>,
+    /// Whether a migration's controllers have been started and not removed.
+    pub(super) has_quorum: bool,
+    /// The modes that a migration has given to nodes.
+    modes: BTreeMap<BrokerId, NodeMode>,
+    /// Brokers that were configured for a quorum that has since been removed.
+    outdated: BTreeSet<BrokerId>,
 }
 
 impl Nodes {
@@ -54,8 +65,60 @@ impl Nodes {
 
     /// Returns whether a node is meant to run: it is neither on standby nor removed.
     pub(super) fn is_running(&self, node: BrokerId, scenario: &Scenario) -> bool {
+        if scenario.cluster.kafka.migrates() && scenario.cluster.kafka.is_controller(node) {
+            return self.has_quorum;
+        }
         let stands_by = scenario.cluster.kafka.broker(node).is_some_and(|broker| broker.stands_by);
         (!stands_by || self.added.contains(&node)) && !self.removed.contains(&node)
+    }
+
+    /// Returns a node's mode in a migration.
+    pub(super) fn mode(&self, node: BrokerId) -> NodeMode {
+        self.modes.get(&node).copied().unwrap_or_default()
+    }
+
+    pub(super) fn is_outdated(&self, node: BrokerId) -> bool {
+        self.outdated.contains(&node)
+    }
+
+    /// Returns whether the cluster runs in KRaft mode, or its migration has got as far as the copy.
+    pub(super) fn has_kraft_controller(&self, scenario: &Scenario) -> bool {
+        let kafka = &scenario.cluster.kafka;
+        let mut running = kafka.brokers.iter().filter(|broker| self.is_running(broker.id, scenario));
+        kafka.is_kraft() || self.has_quorum && running.all(|broker| self.mode(broker.id) != NodeMode::ZooKeeper)
+    }
+
+    /// Gives a migration's controllers newly formatted disks, or notes that they are gone.
+    pub(super) fn set_quorum(&mut self, exists: bool, cluster: &Member, sim: &mut Simulation<Node>) {
+        let Member { scenario, deployment, .. } = cluster;
+        self.has_quorum = exists;
+        let event = if exists { MigrationEvent::QuorumCreated } else { MigrationEvent::QuorumRemoved };
+        let Some((_, first)) = deployment.controllers().next() else { return };
+        sim.observe(first, Observation::Migration { event });
+        if !exists {
+            self.modes.retain(|node, _| !scenario.cluster.kafka.is_controller(*node));
+            let prepared = self.modes.iter().filter(|(_, mode)| **mode == NodeMode::Migrating);
+            return self.outdated = prepared.map(|(node, _)| *node).collect();
+        }
+        // The controllers get the brokers' current version.
+        let first = scenario.cluster.kafka.initial_brokers().next().map(|broker| broker.id);
+        let kafka = first.map_or(&scenario.cluster.kafka, |broker| self.kafka(broker, scenario)).clone();
+        for (node, process) in deployment.controllers() {
+            let mut controller = Controller::new(deploy::controller_spec(scenario, &kafka, deployment, node));
+            server::configure_migration(&mut controller, Some(deploy::driver_spec(deployment)));
+            *sim.process_mut(process) = Node::Controller(Box::new(controller));
+            self.modes.insert(node, NodeMode::Migrating);
+            self.installed.insert(node, kafka.clone());
+        }
+    }
+
+    fn set_mode(&mut self, node: BrokerId, mode: NodeMode, cluster: &Member, sim: &mut Simulation<Node>) {
+        self.modes.insert(node, mode);
+        self.outdated.remove(&node);
+        match sim.process_mut(self.processes(node, cluster)[0]) {
+            Node::Controller(controller) => server::configure_migration(controller, None),
+            _ => self.install(node, self.kafka(node, &cluster.scenario).clone(), cluster, sim),
+        }
     }
 
     /// Returns a running broker whose binaries are too old for `protocol`.
@@ -95,7 +158,9 @@ impl Nodes {
             let version = kafka.version.as_str().into();
             match sim.process_mut(process) {
                 Node::Broker(broker) => {
-                    broker.install(deploy::broker_spec(scenario, &kafka, deployment, node), version);
+                    let (spec, quorum) = deploy::broker_in_mode(scenario, &kafka, deployment, node, self.mode(node));
+                    broker.install(spec, version);
+                    broker::configure_migration(broker, quorum);
                 }
                 Node::Controller(it) => {
                     it.install(deploy::controller_spec(scenario, &kafka, deployment, node), version);
@@ -150,9 +215,15 @@ impl Injector {
                 kafka.defects = cluster.patched.iter().fold(kafka.defects, |all, bug| all.without(*bug));
                 nodes.install(node, kafka, cluster, sim);
             }
+            NodeAction::SetMode(mode) => nodes.set_mode(node, *mode, cluster, sim),
             NodeAction::Start => processes.iter().for_each(|process| self.undo(Undo::Start(*process), sim)),
             NodeAction::Add => {
                 if !nodes.removed.contains(&node) && nodes.added.insert(node) {
+                    // A new broker is configured like the most advanced of the others.
+                    let brokers = cluster.scenario.cluster.kafka.brokers.iter().map(|it| nodes.mode(it.id));
+                    if let Some(mode) = brokers.filter(|mode| *mode != NodeMode::ZooKeeper).max_by_key(|it| *it as u8) {
+                        nodes.set_mode(node, mode, cluster, sim);
+                    }
                     sim.observe(processes[0], Observation::BrokerAdded);
                     self.undo(Undo::Start(processes[0]), sim);
                 }

@@ -62,7 +62,7 @@ pub(super) fn expand(
     nodes: &Nodes,
     memory: &mut Memory,
 ) -> Result<Vec<Action>, Abort> {
-    let is_kraft = scenario.cluster.kafka.quorum.is_some();
+    let is_kraft = nodes.has_kraft_controller(scenario);
     let call = |request| vec![Action::Call(request, Then::Check)];
     let describe = |then| Action::Call(AdminRequest::Describe, then);
     let finish_moves = |timeout: Span| {
@@ -129,6 +129,7 @@ pub(super) fn expand(
             let properties = [(PROTOCOL.to_owned(), protocol.to_string())].into();
             rolling(&Roll { properties, timeout, ..Roll::default() }, scenario, nodes)
         }
+        Operation::Migrate(step) => super::migration::expand(&step, scenario, nodes)?,
         Operation::Wait { until, timeout } => vec![Action::Await { until, live: None, timeout }],
     })
 }

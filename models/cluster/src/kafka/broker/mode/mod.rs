@@ -42,15 +42,19 @@
 //! [`Observation::ControlledShutdownEnd`]: faultline_types::observation::Observation::ControlledShutdownEnd
 
 mod kraft;
+mod lifecycle;
+mod quorum_client;
 mod zookeeper;
 
 use std::ops::{Deref, DerefMut};
 
 pub(super) use self::kraft::KraftMode;
 pub(super) use self::zookeeper::ZooKeeperMode;
+pub(crate) use self::zookeeper::config_notification;
 use super::BrokerSpec;
 pub(crate) use super::parts::Parts;
 use crate::kafka::channel::ConnInput;
+use crate::kafka::kraft::raft::RaftSpec;
 use crate::kafka::protocol::{Origin, Request};
 use crate::kafka::transaction::Session;
 use crate::messages::{Ctx, Message, Timer};
@@ -181,11 +185,11 @@ pub(super) enum Mode {
 }
 
 impl Mode {
-    /// Creates the mode that `spec` selects.
-    pub(super) fn new(spec: &BrokerSpec) -> Self {
+    /// Creates the mode that `spec` selects. `migration` is the quorum that a ZooKeeper-mode broker also joins.
+    pub(super) fn new(spec: &BrokerSpec, migration: Option<&RaftSpec>) -> Self {
         match &spec.quorum {
             Some(raft) => Self::Kraft(Box::new(KraftMode::new(spec, raft))),
-            None => Self::ZooKeeper(ZooKeeperMode::new(spec)),
+            None => Self::ZooKeeper(ZooKeeperMode::new(spec, migration)),
         }
     }
 
@@ -201,7 +205,15 @@ impl Mode {
     pub(super) fn inherit(&mut self, old: Self, spec: &BrokerSpec, loss: Loss, random: &mut Random) -> bool {
         match (self, old) {
             (Self::Kraft(mode), Self::Kraft(old)) => mode.inherit(*old, spec, loss, random),
-            _ => false,
+            (Self::ZooKeeper(mode), old) => {
+                let log = match old {
+                    Self::Kraft(old) => Some(old.into_log()),
+                    Self::ZooKeeper(old) => old.into_log(),
+                };
+                mode.inherit(log.filter(|_| loss != Loss::Disk), spec, loss, random);
+                false
+            }
+            (Self::Kraft(_), Self::ZooKeeper(_)) => false,
         }
     }
 }

@@ -8,6 +8,7 @@ use faultline_types::kafka::admin::{AdminRequest, AdminResponse, ElectionType};
 use faultline_types::kafka::assignment::{self, Assignment, except};
 use faultline_types::kafka::dynamic_config::{MIN_ISR, PropertyChanges, Resource};
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::kafka::migration::MigrationState;
 
 use super::change::{Election, ElectionRules, ProposedChange};
 use super::{Io, QuorumController};
@@ -169,7 +170,9 @@ impl QuorumController {
         let formatted = self.rules.formatted_version;
         let brokers = image.brokers().map(|(id, _)| image.supported_version(id).unwrap_or(formatted));
         let mut nodes = brokers.chain([self.rules.supported_version, self.quorum_supports.unwrap_or(formatted)]);
-        if nodes.any(|supported| supported < level) || !self.metadata_version().can_downgrade_to(level) {
+        let is_migrating = image.migration().is_some_and(|state| state != MigrationState::PostMigration);
+        if is_migrating || nodes.any(|supported| supported < level) || !self.metadata_version().can_downgrade_to(level)
+        {
             return Err(ErrorCode::InvalidUpdateVersion);
         }
         Ok(vec![Record::MetadataVersion(level)])

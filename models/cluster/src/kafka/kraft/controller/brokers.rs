@@ -11,7 +11,16 @@ use crate::kafka::protocol::{ErrorCode, Origin, Response};
 
 impl QuorumController {
     /// `ClusterControlManager.registerBroker`. Rejects a new incarnation while the previous one has a live session.
-    pub(super) fn register(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: BrokerRegistration) {
+    pub(super) fn register(
+        &mut self,
+        io: &mut Io<'_, '_>,
+        origin: Origin,
+        request: BrokerRegistration,
+        is_zk_broker: bool,
+    ) {
+        if let Err(error) = self.check_mode(is_zk_broker) {
+            return answer(io.ctx, origin, Response::BrokerRegistration(Err(error)));
+        }
         let Some(active) = &mut self.active else { return };
         let BrokerRegistration { broker, incarnation, clean_since, supported } = request;
         // `processRegistrationFeature`: a binary that lacks the finalised level cannot register.
@@ -39,6 +48,7 @@ impl QuorumController {
             records.extend(self.without(broker));
         }
         records.push(Record::RegisterBroker { broker, broker_epoch, incarnation, fenced, shutting_down });
+        records.extend(is_zk_broker.then_some(Record::ZkBroker(broker)));
         records.extend(supported.0.map(|supported| Record::SupportedVersion { broker, supported }));
         self.write(io, records, Some((origin, Response::BrokerRegistration(Ok(broker_epoch)))));
         self.schedule_fencing(io.ctx);

@@ -28,6 +28,8 @@ pub(super) struct ElectionRules {
     /// `min.insync.replicas`, if replicas that leave an ISR below that size stay eligible to lead (KIP-966).
     pub(super) eligible_below: Option<usize>,
     pub(super) completion: Completion,
+    /// Whether an ISR shrink raises the leader epoch, as ZooKeeper-mode brokers need (KAFKA-15109).
+    pub(super) bumps_on_shrink: bool,
     pub(super) defects: Defects,
 }
 
@@ -149,9 +151,10 @@ impl<'a> ProposedChange<'a> {
         }
         // `triggerLeaderEpochBumpForReplicaReassignmentIfNeeded`.
         let drops_replica = before.replicas.iter().any(|broker| !replicas.contains(broker));
+        let bumps = terms.bumps_on_shrink && known.isr.iter().any(|broker| !isr.contains(broker));
         let state = LeaderAndIsr {
             leader,
-            leader_epoch: known.leader_epoch + i32::from(leader != known.leader || drops_replica),
+            leader_epoch: known.leader_epoch + i32::from(leader != known.leader || drops_replica || bumps),
             isr: isr.into(),
             partition_epoch: known.partition_epoch + 1,
             recovering,
@@ -173,6 +176,7 @@ mod tests {
         election: Election::Online,
         eligible_below: None,
         completion: Completion::Targets,
+        bumps_on_shrink: false,
         defects: Defects::NONE,
     };
 

@@ -11,11 +11,13 @@
 //! | `partitions`, `change` | leaders and ISRs | `ReplicationControlManager`, `PartitionChangeBuilder` |
 //! | `topics`, `placement` | new and deleted topics | `createTopics`, `StripedReplicaPlacer` |
 //! | `admin` | operators' requests | `ConfigurationControlManager`, `FeatureControlManager` |
+//! | `migration` | the states of a migration from ZooKeeper | `ActivationRecordsGenerator` |
 
 mod admin;
 mod brokers;
 mod change;
 mod heartbeats;
+mod migration;
 mod partitions;
 mod placement;
 mod tools;
@@ -57,6 +59,8 @@ pub struct QuorumController {
     /// The highest `metadata.version` that all controllers support; `None` means the level that the cluster was
     /// formatted with. Kafka's controllers learn this from each other's registrations.
     pub(super) quorum_supports: Option<MetadataVersion>,
+    /// `zookeeper.metadata.migration.enable`.
+    pub(super) is_migrating: bool,
     /// The committed metadata.
     committed: Image,
     /// The offset after the last committed record.
@@ -69,6 +73,8 @@ pub struct QuorumController {
 #[derive(Clone, Debug, Hash)]
 struct Active {
     epoch: i32,
+    /// Whether it has been reported as the cluster's controller, which in a migration it becomes with the copy.
+    is_in_charge: bool,
     /// The metadata including uncommitted records, which may never be committed.
     image: Image,
     heartbeats: Heartbeats,
@@ -105,6 +111,7 @@ impl QuorumController {
             racks,
             defects,
             quorum_supports: None,
+            is_migrating: false,
             committed,
             committed_to: 0,
             snapshots,
@@ -121,6 +128,11 @@ impl QuorumController {
     /// Returns whether it considers itself the active controller.
     pub fn is_active(&self) -> bool {
         self.active.is_some()
+    }
+
+    /// Returns whether it is active, and no longer waits for a migration to copy the metadata.
+    pub(super) fn is_in_charge(&self) -> bool {
+        self.active.as_ref().is_some_and(|active| active.is_in_charge)
     }
 
     /// Returns this controller's metadata, including its own uncommitted writes.
@@ -143,7 +155,10 @@ impl QuorumController {
                 match &mut self.active {
                     Some(active) if leads => active.epoch = epoch,
                     Some(_) => self.renounce(&mut Io { ctx, raft }),
-                    None if leads => self.claim(ctx, epoch),
+                    None if leads => {
+                        self.claim(ctx, epoch);
+                        self.activate_migration(&mut Io { ctx, raft });
+                    }
                     None => {}
                 }
             }
@@ -167,6 +182,10 @@ impl QuorumController {
             epoch: batch.epoch,
             records: Arc::clone(&batch.records),
         });
+        if self.active.is_some() && !self.is_in_charge() {
+            self.announce(ctx);
+            self.schedule_fencing(ctx);
+        }
         let Some(active) = &mut self.active else { return };
         while let Some((_, origin, response)) =
             active.deferred.pop_front_if(|(offset, ..)| *offset < batch.next_offset())
@@ -181,6 +200,7 @@ impl QuorumController {
         let heartbeats = Heartbeats::new(&image, self.quorum.session_timeout(), self.rules, ctx.now);
         self.active = Some(Active {
             epoch,
+            is_in_charge: false,
             image,
             heartbeats,
             deferred: VecDeque::new(),
@@ -191,9 +211,7 @@ impl QuorumController {
             since: ctx.now,
             unclean_election: None,
         });
-        ctx.observe(Observation::ActiveController { active: true });
-        ctx.observe(Observation::ControllerBegin { epoch });
-        ctx.observe(Observation::ControllerReady { epoch });
+        self.announce(ctx);
         self.schedule_no_op(ctx);
         self.schedule_fencing(ctx);
         self.schedule_balance(ctx);
@@ -210,8 +228,10 @@ impl QuorumController {
         for timer in [fencing, active.no_op, active.balance, active.unclean_election].into_iter().flatten() {
             io.ctx.cancel(timer);
         }
-        io.ctx.observe(Observation::ActiveController { active: false });
-        io.ctx.observe(Observation::ControllerEnd { epoch: active.epoch });
+        if active.is_in_charge {
+            io.ctx.observe(Observation::ActiveController { active: false });
+            io.ctx.observe(Observation::ControllerEnd { epoch: active.epoch });
+        }
         io.raft.resign(io.ctx, active.epoch);
     }
 
@@ -225,7 +245,9 @@ impl QuorumController {
     ) -> Option<Request> {
         let io = &mut Io { ctx, raft };
         let refusal = match &request {
-            Request::BrokerRegistration(_) => Response::BrokerRegistration(Err(ErrorCode::NotController)),
+            Request::BrokerRegistration(_) | Request::ZkBrokerRegistration(_) => {
+                Response::BrokerRegistration(Err(ErrorCode::NotController))
+            }
             Request::BrokerHeartbeat(_) => Response::BrokerHeartbeat(Err(ErrorCode::NotController)),
             Request::AlterPartition(_) => Response::AlterPartition(AlterPartitionResponse {
                 error: ErrorCode::NotController,
@@ -242,12 +264,14 @@ impl QuorumController {
             }
             _ => return Some(request),
         };
-        if self.active.is_none() {
+        let is_membership = matches!(refusal, Response::BrokerRegistration(_) | Response::BrokerHeartbeat(_));
+        if self.active.is_none() || self.is_pre_migration() && !is_membership {
             answer(io.ctx, origin, refusal);
             return None;
         }
         match request {
-            Request::BrokerRegistration(registration) => self.register(io, origin, registration),
+            Request::BrokerRegistration(registration) => self.register(io, origin, registration, false),
+            Request::ZkBrokerRegistration(registration) => self.register(io, origin, registration, true),
             Request::BrokerHeartbeat(heartbeat) => self.heartbeat(io, origin, heartbeat),
             Request::AlterPartition(request) => self.alter_partition(io, origin, &request),
             Request::AllocateProducerIds { broker, broker_epoch } => {
@@ -352,7 +376,7 @@ impl QuorumController {
     /// `rescheduleMaybeFenceStaleBrokers`: keeps an earlier check if one is scheduled. Since 4.0 the check is periodic
     /// (`maybeFenceStaleBrokerPeriodNs`).
     fn schedule_fencing(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(active) = &mut self.active else { return };
+        let Some(active) = self.active.as_mut().filter(|active| active.is_in_charge) else { return };
         if self.rules.samples_sessions {
             if active.fencing.is_none() {
                 self.schedule_session_check(ctx, self.quorum.session_timeout() / 8);
@@ -431,4 +455,4 @@ const IMMEDIATE_RESCHEDULE_DELAY: Span = Span::from_ms(10);
 /// `unclean.leader.election.interval.ms`.
 const UNCLEAN_ELECTION_INTERVAL: Span = Span::from_secs(300);
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
-const PRODUCER_IDS: u32 = 1_000;
+pub(super) const PRODUCER_IDS: u32 = 1_000;

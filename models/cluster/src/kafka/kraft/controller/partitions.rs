@@ -42,6 +42,7 @@ impl QuorumController {
             election: if is_unclean { Election::Unclean } else { Election::Online },
             eligible_below: self.rules.eligible_replicas.then_some(min_isr as usize),
             completion,
+            bumps_on_shrink: self.is_migrating,
             defects: self.defects,
         }
     }

@@ -18,7 +18,7 @@ impl QuorumController {
     pub(super) fn on_tool_request(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: &ToolRequest) {
         let refusal = || Response::Admin(Box::new(AdminResponse::Failed(ErrorCode::NotController)));
         match request {
-            ToolRequest::Change { change, is_dry_run } if self.is_active() => {
+            ToolRequest::Change { change, is_dry_run } if self.is_in_charge() => {
                 let (mut records, response) = self.decide_change(io.ctx, change, *is_dry_run);
                 if *is_dry_run {
                     records.clear();

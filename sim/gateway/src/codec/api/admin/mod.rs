@@ -42,7 +42,7 @@ pub(in crate::codec) struct AdminState {
 
 impl AdminState {
     pub(in crate::codec) fn new(scenario: &Scenario) -> Self {
-        let quorum = scenario.cluster.kafka.quorum.clone();
+        let quorum = scenario.cluster.kafka.kraft_quorum().cloned();
         let controllers = quorum.iter().flat_map(|quorum| &quorum.controllers);
         let hosts = controllers.map(|it| (it.id, scenario.topology.hosts[usize::from(it.host.0)].name.clone()));
         Self { controller_hosts: hosts.collect(), quorum, quotas: Quotas::default(), listener: None }

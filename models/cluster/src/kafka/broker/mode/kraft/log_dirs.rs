@@ -10,8 +10,8 @@ use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::kraft::rules::Rules;
 use faultline_types::time::Span;
 
-use super::lifecycle::set_timer;
 use crate::kafka::broker::mode::Parts;
+use crate::kafka::broker::mode::lifecycle::set_timer;
 use crate::kafka::kraft::KraftTimer;
 use crate::kafka::kraft::raft::RaftSpec;
 use crate::messages::Ctx;

@@ -96,6 +96,9 @@ impl Metadata {
                 Record::ClearEligible { .. }
                 | Record::TopicId { .. }
                 | Record::SupportedVersion { .. }
+                | Record::Migration(_)
+                | Record::ZkBroker(_)
+                | Record::RegisterController(_)
                 | Record::LeaderChange { .. }
                 | Record::NoOp
                 | Record::Topic(_)
@@ -173,7 +176,9 @@ impl Metadata {
         };
         let leaving = self.image.brokers().filter(|(_, known)| known.shutting_down).map(|(id, _)| id);
         parts.cache.set_leaving(leaving);
-        let unfenced = self.image.brokers().filter(|(_, known)| !known.fenced);
+        // The fetches of ZooKeeper-mode brokers carry no broker epoch.
+        let is_kraft = |broker| self.image.zk_brokers().all(|(id, _)| id != broker);
+        let unfenced = self.image.brokers().filter(|(id, known)| !known.fenced && is_kraft(*id));
         parts.cache.set_broker_epochs(unfenced.map(|(id, known)| (id, known.broker_epoch)));
         parts.update_metadata(ctx, &request);
         // Deletions come first, because a new topic may reuse a name (`ReplicaManager.applyDelta`).

@@ -4,10 +4,12 @@
 use std::sync::Arc;
 
 use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse, TopicDefinition};
 use faultline_types::kafka::assignment::Assignment;
 use faultline_types::kafka::dynamic_config::{Properties, Resource, apply_changes};
+use faultline_types::kafka::migration::KraftControllerZnode;
 use faultline_types::kafka::tools::ConfigEdit;
 
 use super::ZooKeeperMode;
@@ -48,7 +50,11 @@ impl ZooKeeperMode {
             {
                 Err(ErrorCode::UnknownTopicOrPartition)
             }
-            AdminRequest::AlterConfigs { resource, .. } => Ok(vec![read(znode::config_path(*resource))]),
+            AdminRequest::AlterConfigs { resource, .. } => {
+                let is_fenced = self.migrating.is_some() && !parts.spec.defects.has(Defect::ConfigWriteUnfenced);
+                let claim = [znode::CONTROLLER, znode::CONTROLLER_EPOCH].into_iter().filter(|_| is_fenced);
+                Ok([znode::config_path(*resource)].into_iter().chain(claim.map(Into::into)).map(read).collect())
+            }
             AdminRequest::CreateTopics(_) if !self.controller.is_active() => Err(ErrorCode::NotController),
             AdminRequest::CreateTopics(topics) => {
                 let paths = |topic| {
@@ -116,7 +122,12 @@ impl ZooKeeperMode {
         };
         // A create that is retried after a lost connection may find its own znode.
         let is_expected = |reply: &ZkReply| matches!(reply.result, Ok(_) | Err(ZkError::NoNode | ZkError::NodeExists));
+        let is_fenced =
+            |reply: &ZkReply| matches!(&reply.result, Ok(OpResult::Multi(all)) if all.iter().any(Result::is_err));
         match (answer, stage) {
+            (ZkAnswer::Replies(_, replies), _) if replies.iter().any(is_fenced) => {
+                respond(ctx, parts, origin, AdminResponse::Failed(ErrorCode::NotController));
+            }
             (ZkAnswer::Replies(_, replies), stage) if replies.iter().all(is_expected) => match stage {
                 Stage::Reading(request) => {
                     let (ops, response) = writes(ctx, parts, &request, &replies);
@@ -144,7 +155,10 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
             let stored = stored_properties(&replies[0]);
             let mut properties = stored.clone().unwrap_or_default();
             apply_changes(&mut properties, changes);
-            (vec![write_config(*resource, stored.is_some(), properties), notification()], AdminResponse::Done)
+            match unless_claimed(write_config(*resource, stored.is_some(), properties), &replies[1..]) {
+                Some(write) => (vec![write, notification()], AdminResponse::Done),
+                None => (Vec::new(), AdminResponse::Failed(ErrorCode::NotController)),
+            }
         }
         AdminRequest::CreateTopics(topics) => {
             let mut ops = Vec::new();
@@ -171,6 +185,17 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
         }
         _ => unreachable!("the controller serves the other requests"),
     }
+}
+
+/// Makes a write conditional on `/controller_epoch`, given the reads of `/controller` and of that znode. Returns `None`
+/// if a KRaft controller has claimed them (KAFKA-16539).
+fn unless_claimed(write: Op, reads: &[ZkReply]) -> Option<Op> {
+    let [controller, ZkReply { result: Ok(OpResult::Data { stat, .. }), .. }] = reads else { return Some(write) };
+    if matches!(&controller.result, Ok(OpResult::Data { data, .. }) if znode::decode::<KraftControllerZnode>(data).is_some())
+    {
+        return None;
+    }
+    Some(Op::Multi(vec![Op::Check { path: znode::CONTROLLER_EPOCH.into(), version: stat.version }, write]))
 }
 
 pub(super) fn create_topic(ctx: &mut Ctx<'_>, parts: &Parts, definition: &TopicDefinition) -> Result<Op, ErrorCode> {
@@ -209,7 +234,7 @@ pub(super) fn write_config(resource: Resource, exists: bool, config: Properties)
 }
 
 /// `createConfigChangeNotification`.
-pub(super) fn notification() -> Op {
+pub(crate) fn notification() -> Op {
     let path = format!("{}/config_change_", znode::CONFIG_CHANGES).into();
     Op::Create { path, data: r#"{"version":2}"#.into(), mode: CreateMode::PersistentSequential }
 }

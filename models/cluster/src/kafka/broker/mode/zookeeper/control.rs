@@ -15,11 +15,11 @@ use crate::messages::Ctx;
 
 /// The fields common to the three control requests.
 #[derive(Clone, Copy)]
-struct ControlHeader {
-    request: ControlRequestKind,
-    controller: BrokerId,
-    controller_epoch: i32,
-    broker_epoch: i64,
+pub(super) struct ControlHeader {
+    pub(super) request: ControlRequestKind,
+    pub(super) controller: BrokerId,
+    pub(super) controller_epoch: i32,
+    pub(super) broker_epoch: i64,
 }
 
 impl ZooKeeperMode {
@@ -69,11 +69,14 @@ impl ZooKeeperMode {
         let error =
             match self.fence(ctx, parts, ControlHeader { request: kind, controller, controller_epoch, broker_epoch }) {
                 Ok(())
-                    if !parts.spec.defects.has(Defect::LateUpdateMetadata) && parts.cache.is_stale_update(request) =>
+                    if !parts.spec.defects.has(Defect::LateUpdateMetadata)
+                        && self.kraft().is_none()
+                        && parts.cache.is_stale_update(request) =>
                 {
                     ErrorCode::None
                 }
                 Ok(()) => {
+                    self.migrating.iter_mut().for_each(|migrating| migrating.follow(ctx, false));
                     parts.update_metadata(ctx, request);
                     let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
                     self.topics.metadata_updated(io, &parts.cache);
@@ -84,33 +87,41 @@ impl ZooKeeperMode {
         parts.replicas.answers().send(ctx, origin, Response::UpdateMetadata { error });
     }
 
-    /// Rejects a request with a stale broker epoch (`KafkaApis.isBrokerEpochStale`) or a controller epoch below the
-    /// highest seen (`ReplicaManager.controllerEpoch`).
     fn fence(&self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: ControlHeader) -> Result<(), ErrorCode> {
-        let known_broker_epoch = self.controller.broker_epoch();
-        let known_controller_epoch = parts.replicas.controller_epoch();
-        // A higher broker epoch is accepted: this broker may not have seen its own registration complete yet (KIP-380).
-        // Before KIP-380 requests had no broker epoch, which is modelled by skipping the check.
-        let checked = stamp.broker_epoch != UNKNOWN_BROKER_EPOCH && !parts.spec.defects.has(Defect::NoBrokerGeneration);
-        let verdict = if checked && stamp.broker_epoch < known_broker_epoch {
-            Err(ErrorCode::StaleBrokerEpoch)
-        } else if stamp.controller_epoch < known_controller_epoch {
-            Err(ErrorCode::StaleControllerEpoch)
-        } else {
-            parts.replicas.accept_controller_epoch(stamp.controller_epoch);
-            Ok(())
-        };
-        ctx.observe(Observation::ControlRequest {
-            request: stamp.request,
-            controller: stamp.controller,
-            controller_epoch: stamp.controller_epoch,
-            known_controller_epoch,
-            broker_epoch: stamp.broker_epoch,
-            known_broker_epoch,
-            applied: verdict.is_ok(),
-        });
-        verdict
+        fence(ctx, parts, stamp, self.controller.broker_epoch())
     }
+}
+
+/// Rejects a request with a stale broker epoch (`KafkaApis.isBrokerEpochStale`) or a controller epoch below the
+/// highest seen (`ReplicaManager.controllerEpoch`).
+pub(super) fn fence(
+    ctx: &mut Ctx<'_>,
+    parts: &mut Parts,
+    stamp: ControlHeader,
+    known_broker_epoch: i64,
+) -> Result<(), ErrorCode> {
+    let known_controller_epoch = parts.replicas.controller_epoch();
+    // A higher broker epoch is accepted: this broker may not have seen its own registration complete yet (KIP-380).
+    // Before KIP-380 requests had no broker epoch, which is modelled by skipping the check.
+    let checked = stamp.broker_epoch != UNKNOWN_BROKER_EPOCH && !parts.spec.defects.has(Defect::NoBrokerGeneration);
+    let verdict = if checked && stamp.broker_epoch < known_broker_epoch {
+        Err(ErrorCode::StaleBrokerEpoch)
+    } else if stamp.controller_epoch < known_controller_epoch {
+        Err(ErrorCode::StaleControllerEpoch)
+    } else {
+        parts.replicas.accept_controller_epoch(stamp.controller_epoch);
+        Ok(())
+    };
+    ctx.observe(Observation::ControlRequest {
+        request: stamp.request,
+        controller: stamp.controller,
+        controller_epoch: stamp.controller_epoch,
+        known_controller_epoch,
+        broker_epoch: stamp.broker_epoch,
+        known_broker_epoch,
+        applied: verdict.is_ok(),
+    });
+    verdict
 }
 
 /// `AbstractControlRequest.UNKNOWN_BROKER_EPOCH`: not checked.

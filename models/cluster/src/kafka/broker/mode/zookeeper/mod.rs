@@ -2,7 +2,8 @@
 //! to ZooKeeper.
 //!
 //! [`startup`] and [`controlled_shutdown`] join and leave the cluster; [`control`] handles the controller's requests;
-//! [`topics`], [`admin`] and [`isr_writes`] write znodes; [`config_listener`] reads the dynamic configuration.
+//! [`topics`], [`admin`] and [`isr_writes`] write znodes; [`config_listener`] reads the dynamic configuration;
+//! [`migration`] adds the link to a KRaft quorum.
 
 mod admin;
 mod assignment;
@@ -10,6 +11,7 @@ mod config_listener;
 mod control;
 mod controlled_shutdown;
 mod isr_writes;
+mod migration;
 mod startup;
 #[cfg(test)]
 mod tests;
@@ -18,14 +20,19 @@ mod topics;
 
 use std::sync::Arc;
 
+use crate::kafka::kraft::raft::{Raft, RaftSpec};
 use faultline_types::defect::Defect;
-use faultline_types::id::{Address, BrokerId, ConnId, Topic, TopicPartition};
+use faultline_types::id::{Address, BrokerId, ConnId, DiskToken, Topic, TopicPartition};
+use faultline_types::process::{DiskError, Loss};
+use faultline_types::random::Random;
 use faultline_types::time::Span;
 
 use self::admin::AdminWrites;
+pub(crate) use self::admin::notification as config_notification;
 use self::config_listener::ConfigListener;
 use self::controlled_shutdown::ControlledShutdown;
 use self::isr_writes::{IsrWrites, Outcome, PROPAGATION_CHECK};
+use self::migration::Migrating;
 use self::startup::StartupStep;
 use self::topics::TopicCreations;
 use super::{Closing, Coordination, ModeEvent, NewTopic, Parts};
@@ -59,6 +66,9 @@ pub(in crate::kafka::broker) struct ZooKeeperMode {
     /// Set once controlled shutdown has begun.
     shutdown: Option<ControlledShutdown>,
     closing: Step,
+    migrating: Option<Box<Migrating>>,
+    /// The metadata log of an earlier migration, which stays on the disk while the broker does not use it.
+    old_log: Option<Box<Raft>>,
 }
 
 /// The event that the shutdown thread is waiting for, once the logs are closed.
@@ -72,7 +82,7 @@ enum Step {
 }
 
 impl ZooKeeperMode {
-    pub(super) fn new(spec: &BrokerSpec) -> Self {
+    pub(super) fn new(spec: &BrokerSpec, migration: Option<&RaftSpec>) -> Self {
         let BrokerSpec { config, zookeeper, addresses, defects, release, .. } = spec.clone();
         let (protocol, _) = config.rules(defects);
         let broker = spec.id();
@@ -89,7 +99,29 @@ impl ZooKeeperMode {
             session_state: 0,
             shutdown: None,
             closing: Step::Nothing,
+            migrating: migration.map(|raft| Box::new(Migrating::new(spec, raft))),
+            old_log: None,
         }
+    }
+
+    /// Returns the metadata log on this broker's disk.
+    pub(super) fn into_log(self) -> Option<Raft> {
+        self.migrating.map(|it| it.quorum.raft).or(self.old_log.map(|log| *log))
+    }
+
+    /// Takes over the previous incarnation's metadata log. Since KAFKA-16463 a migrating broker erases it instead.
+    pub(super) fn inherit(&mut self, log: Option<Raft>, spec: &BrokerSpec, loss: Loss, random: &mut Random) {
+        let Some(mut log) = log.filter(|_| spec.defects.has(Defect::OldMetadataLogKept)) else { return };
+        log.crash(loss, random);
+        match &mut self.migrating {
+            Some(migrating) => migrating.quorum.raft = log,
+            None => self.old_log = Some(Box::new(log)),
+        }
+    }
+
+    fn begin_controlled_shutdown(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        self.shutdown = Some(ControlledShutdown::default());
+        self.attempt_controlled_shutdown(ctx, parts);
     }
 
     /// Calls the controller with its I/O context.
@@ -225,8 +257,13 @@ impl Coordination for ZooKeeperMode {
     }
 
     fn leave(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
-        self.shutdown = Some(ControlledShutdown::default());
-        self.attempt_controlled_shutdown(ctx, parts);
+        match self.kraft_mut() {
+            Some(quorum) => {
+                parts.replicas.stop_adding_fetchers();
+                quorum.leave(ctx);
+            }
+            None => self.begin_controlled_shutdown(ctx, parts),
+        }
     }
 
     fn close(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Closing {
@@ -262,6 +299,8 @@ impl Coordination for ZooKeeperMode {
             }
         } else if parts.phase.is_stopping() {
             // During shutdown only the ZooKeeper connection is served.
+        } else if self.migrating.as_ref().is_some_and(|it| it.quorum.owns(conn)) {
+            self.on_quorum_conn(ctx, parts, input);
         } else if self.controller.owns(conn) {
             self.with_controller(ctx, parts, |controller, io| controller.on_conn(io, input));
         } else {
@@ -272,7 +311,7 @@ impl Coordination for ZooKeeperMode {
     fn on_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, timer: Timer) {
         match timer {
             Timer::ZkClient(timer) => self.zk.on_zk_timer(ctx, timer),
-            _ if parts.phase.is_stopping() => {}
+            _ if parts.phase.is_stopping() || self.on_quorum_timer(ctx, parts, timer) => {}
             Timer::Kafka(KafkaTimer::Controller(timer)) => {
                 self.with_controller(ctx, parts, |controller, io| controller.on_timer(io, timer));
             }
@@ -288,7 +327,11 @@ impl Coordination for ZooKeeperMode {
     }
 
     fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, request: Request) {
+        if let (Request::Admin(_) | Request::Tool(_), Some(quorum)) = (&request, self.kraft_mut()) {
+            return quorum.forward(ctx, parts, Some(origin), request);
+        }
         match request {
+            Request::KraftControl(request) => self.on_kraft_control(ctx, parts, origin, &request),
             Request::LeaderAndIsr(request) => self.on_leader_and_isr(ctx, parts, origin, &request),
             Request::UpdateMetadata(request) => self.on_update_metadata(ctx, parts, origin, &request),
             Request::StopReplica(request) => self.on_stop_replica(ctx, parts, origin, &request),
@@ -312,7 +355,14 @@ impl Coordination for ZooKeeperMode {
         }
     }
 
+    fn on_disk(&mut self, ctx: &mut Ctx<'_>, token: DiskToken, result: Result<(), DiskError>) -> bool {
+        self.migrating.as_mut().is_some_and(|it| it.quorum.raft.on_disk(ctx, token, result))
+    }
+
     fn poll_event(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<ModeEvent> {
+        if self.migrating.as_mut().is_some_and(|it| it.poll_event(ctx, parts)) {
+            return Some(ModeEvent::Handled);
+        }
         let notice = self.zk.next_notice()?;
         self.meter(ctx, &notice);
         match notice {
@@ -357,17 +407,24 @@ impl Coordination for ZooKeeperMode {
     }
 
     fn log_dir_failed(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        // A KRaft controller would not read the notification (`ReplicaManager.handleLogDirFailure`).
+        if self.migrating.is_some() {
+            return ctx.exit("a log directory failed during the migration");
+        }
         self.zk.submit(ctx, ZkUser::Broker, vec![log_dir_event(parts.spec.id())]);
     }
 
     /// Returns the controller named by the last metadata update, if that update listed it as alive.
     fn find_controller(&self, parts: &Parts) -> Option<(BrokerId, Address)> {
+        if let Some(quorum) = self.kraft() {
+            return quorum.raft.leader_address();
+        }
         let id = parts.cache.controller().filter(|id| parts.cache.is_alive(*id))?;
         parts.spec.addresses.get(&id).map(|address| (id, *address))
     }
 
     fn broker_epoch(&self) -> i64 {
-        self.controller.broker_epoch()
+        self.kraft().map_or_else(|| self.controller.broker_epoch(), |quorum| quorum.lifecycle.broker_epoch())
     }
 
     /// `ZkAdminManager.createTopics`. Any broker may auto-create topics, without involving the controller
@@ -380,6 +437,9 @@ impl Coordination for ZooKeeperMode {
         topics: &[NewTopic],
         timeout: Span,
     ) {
+        if let Some(quorum) = self.kraft_mut() {
+            return quorum.create_topics(ctx, parts, origin, topics, timeout);
+        }
         let allowed = origin.is_none() || self.controller.is_active();
         let Parts { spec, cache, replicas, .. } = parts;
         let io = &mut Io { ctx, zk: &mut self.zk, answers: replicas.answers() };
@@ -387,7 +447,7 @@ impl Coordination for ZooKeeperMode {
     }
 
     fn is_creating(&self, topic: Topic) -> bool {
-        self.topics.is_creating(topic)
+        self.topics.is_creating(topic) || self.kraft().is_some_and(|quorum| quorum.is_creating(topic))
     }
 
     fn store_isr_changes(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> bool {

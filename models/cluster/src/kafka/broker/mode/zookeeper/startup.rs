@@ -62,6 +62,7 @@ impl ZooKeeperMode {
                     // retries.
                     self.with_controller(ctx, parts, |controller, io| controller.startup(io, broker_epoch));
                     self.schedule_isr_propagation(ctx);
+                    self.migrating.iter_mut().for_each(|migrating| migrating.start(ctx));
                     // Every request restarts the ping interval. The extra ping is therefore delayed by one interval, so
                     // that it follows the requests that create the topics.
                     let interval = parts.spec.config.zookeeper_session_timeout() / 3;
@@ -81,7 +82,7 @@ impl ZooKeeperMode {
             (StartupStep::MakingPaths(at), Ok(_) | Err(ZkError::NodeExists)) => self.make_path(ctx, at + 1),
             (StartupStep::ReadingClusterId, Ok(OpResult::Data { data, .. })) => {
                 self.startup_step = StartupStep::Made;
-                parts.load_logs(ctx, data.clone());
+                parts.load_logs(ctx, Some(data.clone()));
             }
             (StartupStep::ReadingClusterId, Err(ZkError::NoNode)) => {
                 self.startup_step = StartupStep::CreatingClusterId;

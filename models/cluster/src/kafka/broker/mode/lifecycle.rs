@@ -52,6 +52,8 @@ pub(super) struct Lifecycle {
     is_steady: bool,
     /// See [`BrokerRegistration::supported`].
     supported: Option<MetadataVersion>,
+    /// Whether the broker runs in ZooKeeper mode.
+    is_zk_broker: bool,
     state: State,
     incarnation: u64,
     clean_since: Option<i64>,
@@ -69,12 +71,13 @@ pub(super) struct Lifecycle {
 }
 
 impl Lifecycle {
-    pub(super) fn new(me: BrokerId, config: Arc<QuorumConfig>, rules: Rules) -> Self {
+    pub(super) fn new(me: BrokerId, config: Arc<QuorumConfig>, rules: Rules, is_zk_broker: bool) -> Self {
         Self {
             me,
             config,
             is_steady: rules.steady_heartbeats,
             supported: Some(rules.supported_version).filter(|version| *version != rules.formatted_version),
+            is_zk_broker,
             state: State::Starting,
             incarnation: 0,
             clean_since: None,
@@ -163,12 +166,8 @@ impl Lifecycle {
                 want_shut_down: matches!(self.state, State::Leaving { .. }),
             })
         } else {
-            Request::BrokerRegistration(BrokerRegistration {
-                broker,
-                incarnation,
-                clean_since,
-                supported: Unhashed(self.supported),
-            })
+            let request = if self.is_zk_broker { Request::ZkBrokerRegistration } else { Request::BrokerRegistration };
+            request(BrokerRegistration { broker, incarnation, clean_since, supported: Unhashed(self.supported) })
         })
     }
 

@@ -1,0 +1,151 @@
+//! Waits that a migration from ZooKeeper to KRaft, or its rollback, has caused.
+
+use faultline_invariants::Invariant;
+use faultline_types::id::{FaultId, ProcessId};
+use faultline_types::kafka::migration::{DriverError, DriverState, MigrationState, NodeMode};
+use faultline_types::time::{Instant, Span};
+use faultline_types::waits::Replica;
+
+use super::{Chain, Diagnosis, Reason, Wait};
+use crate::impact::migration::{Driver, Hazard};
+
+/// Time after which a driver that is not in dual write counts as stuck.
+const TRANSITION: Span = Span::from_secs(10);
+/// Longest time from a lost response to the driver's error: a session timeout, and the reconnect.
+const RESEND: Span = Span::from_secs(30);
+/// Longest time between two exits of a broker that cannot register with the quorum.
+const RESTART_LOOP: Span = Span::from_secs(150);
+
+impl Diagnosis<'_> {
+    /// Replaces the explanation of a wait for an election or ISR change, if the migration keeps that from happening.
+    pub(super) fn or_uninformed(&self, chain: Chain, wait: Wait) -> Chain {
+        let is_impossible = matches!(chain.reason, Reason::NoReplica { .. } | Reason::ClientIsolated { .. });
+        match self.uninformed(wait).filter(|_| !is_impossible) {
+            Some(mut uninformed) => {
+                uninformed.faults.extend(chain.faults);
+                uninformed
+            }
+            None => chain,
+        }
+    }
+
+    /// Explains a partition whose brokers lack a decision of the controller.
+    pub(super) fn uninformed(&self, wait: Wait) -> Option<Chain> {
+        let state = self.state;
+        let migration = state.migration.as_ref()?;
+        let Wait { id, partition, .. } = wait;
+        if !migration.has_quorum {
+            let hazard = if state.is_kraft() { Hazard::NoController } else { migration.damage(id, partition.epoch)? };
+            return Some(Reason::Migration(hazard).into());
+        }
+        let is_pending = migration.kraft.get(&id).is_some_and(|(epoch, _)| *epoch > partition.epoch);
+        let is_waiting = |broker: &ProcessId| {
+            let is_idle = || self.facts.is_some_and(|facts| matches!(facts.replica(*broker, id), Replica::Idle));
+            migration.mode(*broker) == NodeMode::Migrating && state.is_running(*broker) && (is_pending || is_idle())
+        };
+        let broker = partition.replicas.iter().copied().find(is_waiting).filter(|_| state.is_kraft())?;
+        if migration.state == Some(MigrationState::PostMigration) {
+            return Some(Reason::Migration(Hazard::FinalizedEarly { broker }).into());
+        }
+        self.driver(state.controller?)
+    }
+
+    /// Explains why the metadata is not copied, why ZooKeeper is not kept up to date, or why a rollback is stuck.
+    pub(in crate::impact) fn stalled_migration(&self) -> Option<Chain> {
+        let state = self.state;
+        let migration = state.migration.as_ref()?;
+        if !migration.has_quorum {
+            let damage = state.partitions.iter().find_map(|(id, known)| migration.damage(*id, known.epoch));
+            let is_hidden = state.faults.is_any_active();
+            return damage.filter(|_| !is_hidden).map(|hazard| Reason::Migration(hazard).into());
+        }
+        if state.is_kraft() {
+            return self.driver(state.controller?);
+        }
+        let mut working = migration.drivers.iter().filter(|(_, driver)| driver.state != DriverState::Inactive);
+        let (&controller, driver) =
+            working.clone().find(|(_, it)| it.state != DriverState::Uninitialized).or(working.next())?;
+        let is_unregistered =
+            |it: &ProcessId| state.identity(*it).is_some_and(|it| !migration.registered.contains(&it.id));
+        let awaited = match driver.state {
+            DriverState::WaitForBrokers => state.started_brokers().find(is_unregistered),
+            DriverState::WaitForControllerQuorum => {
+                state.deployment.controllers().map(|(_, it)| it).find(|it| !state.reaches(controller, *it))
+            }
+            _ => None,
+        };
+        let awaited = awaited.map(|node| Reason::Migration(Hazard::AwaitsNode { node }).by(state.faults.stopper(node)));
+        awaited.or_else(|| self.driver(controller))
+    }
+
+    /// Returns whether a rollback has stopped a controller, or all of them, and no broker has taken over yet.
+    pub(super) fn is_quorum_being_removed(&self) -> bool {
+        let state = self.state;
+        let Some(migration) = state.migration.as_ref().filter(|it| it.is_kraft()) else { return false };
+        let is_stopped = |voter: &ProcessId| !state.is_running(*voter) && state.faults.stopper(*voter).is_none();
+        !migration.has_quorum
+            || state.operations.running(&["roll-back-migration"]).is_some() && state.voters.iter().any(is_stopped)
+    }
+
+    /// Explains the first violation of a run that has just ended, if a hazard of the migration led to it.
+    pub(in crate::impact) fn migration_violation(&self, invariant: Invariant) -> Option<Chain> {
+        let state = self.state;
+        let migration = state.migration.as_ref()?;
+        let hazard = match invariant {
+            Invariant::RollbackSafe => Hazard::RolledBackBehind { partition: None },
+            Invariant::MigrationDone | Invariant::DualWriteResumes => return self.stalled_migration(),
+            _ if invariant.name().starts_with("L-") => {
+                let (broker, _) = migration.rejected.filter(|(_, at)| state.now - *at <= RESTART_LOOP)?;
+                match (migration.mode(broker), migration.state) {
+                    (NodeMode::Migrating, _) if !migration.has_quorum => Hazard::FlagWithoutQuorum { broker },
+                    (NodeMode::Kraft, Some(MigrationState::PreMigration)) => Hazard::KraftBrokerBeforeCopy { broker },
+                    _ => return None,
+                }
+            }
+            _ => return None,
+        };
+        Some(Reason::Migration(hazard).into())
+    }
+
+    fn driver(&self, controller: ProcessId) -> Option<Chain> {
+        let Driver { state, since, error, has_recovered } = *self.state.migration.as_ref()?.drivers.get(&controller)?;
+        let hazard = |hazard| Reason::Migration(hazard);
+        let failed = error.filter(|_| !has_recovered);
+        let stuck = || hazard(Hazard::DriverStuck { controller, state, error: failed.map(|(error, _)| error) });
+        if let Some((_, at)) = failed.filter(|(error, _)| *error != DriverError::SessionExpired) {
+            return Some(stuck().by(self.zookeeper_fault(controller, at)));
+        }
+        if let Some(faults) = self.zookeeper_outage(controller) {
+            return Some(hazard(Hazard::ZooKeeperUnreachable { controller }).by(faults));
+        }
+        match error {
+            Some((DriverError::SessionExpired, at)) if state == DriverState::DualWrite && at >= since => {
+                Some(hazard(Hazard::ChangeDropped { controller }).by(self.zookeeper_fault(controller, at)))
+            }
+            _ => (state != DriverState::DualWrite && self.state.now - since > TRANSITION).then(|| stuck().into()),
+        }
+    }
+
+    fn zookeepers(&self) -> Vec<ProcessId> {
+        self.state.deployment.zookeepers().map(|(_, server)| server).collect()
+    }
+
+    /// Returns the faults that keep a controller from every ZooKeeper server that has a majority, if any do.
+    fn zookeeper_outage(&self, controller: ProcessId) -> Option<Vec<FaultId>> {
+        let servers = self.zookeepers();
+        let has_majority = |server: &ProcessId| {
+            servers.iter().filter(|other| self.state.reaches(*server, **other)).count() > servers.len() / 2
+        };
+        if servers.iter().any(|server| has_majority(server) && self.outage(controller, *server).is_none()) {
+            return None;
+        }
+        let pairs = servers.iter().flat_map(|to| servers.iter().chain([&controller]).map(move |from| (*from, *to)));
+        Some(pairs.filter_map(|(from, to)| self.outage(from, to)?.fault).collect())
+    }
+
+    /// Returns the fault that disturbed a controller's ZooKeeper session shortly before `at`.
+    fn zookeeper_fault(&self, controller: ProcessId, at: Instant) -> Option<FaultId> {
+        let since = at - RESEND.min(at - Instant::ZERO);
+        self.zookeepers().into_iter().find_map(|server| self.earlier_fault(controller, server, since))
+    }
+}

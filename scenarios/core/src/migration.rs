@@ -1,0 +1,162 @@
+//! Clusters that migrate from ZooKeeper to KRaft.
+//!
+//! Such a cluster has both an ensemble and a quorum. It starts in ZooKeeper mode, and its controllers stay down until a
+//! `migrate` step starts them.
+
+use faultline_types::defect::Defects;
+use faultline_types::id::{BrokerId, HostId};
+use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::migration::{self, NEWEST_VERSION, OLDEST_VERSION};
+use faultline_types::options::OptionValue;
+
+use crate::Scenario;
+use crate::cluster::{Controller, FIXED, Kafka, Quorum};
+use crate::topology::{Host, SiteId};
+
+/// The first version that refuses to migrate without metadata transactions (KAFKA-17457).
+const NEEDS_TRANSACTIONS: &str = "3.7.2, 3.8.1, 3.9.0";
+
+impl Kafka {
+    /// Returns whether the cluster starts in ZooKeeper mode and has controllers to migrate to.
+    pub fn migrates(&self) -> bool {
+        self.quorum.is_some() && self.brokers.iter().any(|broker| !broker.zookeeper_connect.is_empty())
+    }
+
+    /// Returns whether the cluster starts in KRaft mode.
+    pub fn is_kraft(&self) -> bool {
+        self.kraft_quorum().is_some()
+    }
+
+    /// Returns the quorum of a cluster that starts in KRaft mode.
+    pub fn kraft_quorum(&self) -> Option<&Quorum> {
+        self.quorum.as_ref().filter(|_| !self.migrates())
+    }
+}
+
+/// A property of a ZooKeeper-mode cluster that keeps a migration from starting.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Blocker {
+    /// The problem, as a sentence without a full stop.
+    pub problem: String,
+    /// The remedy, as a sentence without a full stop.
+    pub fix: String,
+}
+
+/// Checks that a scenario is a single Kafka cluster in ZooKeeper mode.
+///
+/// # Errors
+/// Describes the scenario's kind.
+pub fn check(scenario: &Scenario) -> Result<(), String> {
+    let why = match &scenario.cluster.kafka {
+        _ if !scenario.others.is_empty() => "has several clusters; a migration is tested for one at a time",
+        _ if !scenario.cluster.has_kafka() => "has no Kafka brokers",
+        kafka if kafka.is_kraft() => "already runs in KRaft mode",
+        _ => return Ok(()),
+    };
+    Err(format!("{} {why}", scenario.name))
+}
+
+/// Returns the versions and properties with which the brokers cannot migrate.
+pub fn blockers(kafka: &Kafka) -> Vec<Blocker> {
+    let mut blockers = Vec::new();
+    let mut block = |problem: String, fix: String| blockers.push(Blocker { problem, fix });
+    let release = kafka.release();
+    if release.is_some_and(|release| !release.has(OLDEST_VERSION)) {
+        block(
+            format!("Kafka {} cannot migrate in production; that needs 3.6 to 3.9", kafka.version),
+            format!("Upgrade the brokers to {NEWEST_VERSION}, and then raise inter.broker.protocol.version to 3.9"),
+        );
+        return blockers;
+    }
+    let default = release.map(|release| release.protocol());
+    let protocols: Vec<_> =
+        kafka.brokers.iter().map(|it| (it.id, it.config.inter_broker_protocol_version.or(default))).collect();
+    let oldest = protocols.iter().filter_map(|(id, protocol)| Some(((*protocol)?, *id))).min();
+    let Some((protocol, broker)) = oldest else { return blockers };
+    let own = release.map_or_else(|| "3.9".to_owned(), |release| release.protocol().to_string());
+    let fix = format!("Set inter.broker.protocol.version={own} on every broker, in a rolling restart of its own");
+    let last_too_old = if release.is_some_and(|release| release.has(NEEDS_TRANSACTIONS)) { "3.5" } else { "3.3" };
+    if ProtocolVersion::parse(last_too_old).is_ok_and(|last| protocol <= last) {
+        block(
+            format!("broker {broker} has inter.broker.protocol.version={protocol}, which is too old to migrate"),
+            fix,
+        );
+    } else if let Some((other, _)) = protocols.iter().find(|(_, other)| other.is_some_and(|other| other != protocol)) {
+        block(
+            format!(
+                "brokers {broker} and {other} differ in inter.broker.protocol.version, and the quorum accepts only its \
+                 own metadata.version"
+            ),
+            fix,
+        );
+    }
+    // `KafkaConfig.validateValues` (KIP-858).
+    let lacks_jbod = ProtocolVersion::parse("3.6").is_ok_and(|last| protocol <= last);
+    if let Some(broker) = kafka.brokers.iter().find(|it| lacks_jbod && it.config.log_dirs.paths().len() > 1) {
+        block(
+            format!(
+                "broker {} has several log.dirs, which need inter.broker.protocol.version 3.7 to migrate",
+                broker.id
+            ),
+            format!("Upgrade the brokers to {NEWEST_VERSION}, and then raise inter.broker.protocol.version to 3.9"),
+        );
+    }
+    blockers
+}
+
+/// Adds dedicated controllers to the current cluster, one in each of `sites`, each on a new host.
+pub fn add_controllers(scenario: &mut Scenario, sites: &[SiteId]) {
+    let Some(template) = scenario.cluster.zookeeper.servers.first().map(|server| server.host) else { return };
+    let template = scenario.topology.hosts[usize::from(template.0)].clone();
+    let highest = scenario.cluster.kafka.brokers.iter().map(|broker| broker.id.0).max().unwrap_or(0);
+    let first = if highest < FIRST_ID { FIRST_ID } else { highest + 1 };
+    let mut controllers = Vec::new();
+    for (id, site) in (first..).zip(sites) {
+        let topology = &mut scenario.topology;
+        let mut name = format!("controller{id}.{}", topology.site_name(*site));
+        while topology.host(&name).is_some() {
+            name.insert_str(0, "new-");
+        }
+        controllers.push(Controller { id: BrokerId(id), host: HostId(topology.hosts.len() as u16) });
+        topology.hosts.push(Host { name, site: *site, ..template.clone() });
+    }
+    let kafka = &mut scenario.cluster.kafka;
+    if kafka.quorum.is_none() && kafka.version != FIXED {
+        let known = kafka.known_defects();
+        kafka.defects = migration::defects(&kafka.version)
+            .iter()
+            .filter(|it| !known.has(*it))
+            .collect::<Defects>()
+            .union(kafka.defects);
+    }
+    let config = kafka.quorum.take().map_or_else(QuorumConfig::default, |quorum| quorum.config);
+    kafka.quorum = Some(Quorum {
+        config,
+        broker_config: None,
+        misplaced: Vec::new(),
+        controllers,
+        initial: None,
+        bootstrap: None,
+    });
+}
+
+/// Returns sites for a new quorum: three controllers, spread over the sites of the ensemble and then of the brokers.
+pub fn controller_sites(scenario: &Scenario) -> Vec<SiteId> {
+    let cluster = &scenario.cluster;
+    let hosts =
+        cluster.zookeeper.servers.iter().map(|it| it.host).chain(cluster.kafka.brokers.iter().map(|it| it.host));
+    let all: Vec<SiteId> = hosts.map(|host| scenario.topology.hosts[usize::from(host.0)].site).collect();
+    let servers = &all[..cluster.zookeeper.servers.len()];
+    let mut sites = Vec::new();
+    all.iter().for_each(|site| sites.extend((!sites.contains(site)).then_some(*site)));
+    // With two sites, the majority goes where ZooKeeper's is, so that one side of a partition has both.
+    sites.sort_by_key(|site| std::cmp::Reverse(servers.iter().filter(|it| *it == site).count()));
+    sites.truncate(CONTROLLERS);
+    sites.iter().copied().cycle().take(CONTROLLERS).collect()
+}
+
+/// Number of controllers in a proposed quorum.
+const CONTROLLERS: usize = 3;
+/// Id of the first controller, unless a broker has it or a higher one.
+const FIRST_ID: i32 = 101;

@@ -1,0 +1,182 @@
+//! The audit of a migration from ZooKeeper to KRaft: its blockers, and the standard failures in each of its phases.
+
+mod phases;
+
+use std::collections::BTreeSet;
+
+use faultline_report::report::answer::Status;
+use faultline_scenario::Scenario;
+use faultline_scenario::census::Platform;
+use faultline_scenario::fault::Fault;
+use faultline_scenario::migration::{self, Blocker};
+use faultline_scenario::operation::Operation;
+use faultline_scenario::operation::migration::{Goal as StepGoal, MigrationStep};
+use faultline_scenario::schedule::Planned;
+use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::migration::NEWEST_VERSION;
+use faultline_types::time::Span;
+
+pub use self::phases::Phase;
+use self::phases::Row;
+use super::analysis::{Analysis, Problem};
+use super::failure::{Failure, slug};
+use super::sample::Sample;
+use super::subject::Subject;
+use super::{Audit, Executor, Goal, Interrupted, Outcome, attribute, trial};
+
+/// A migration, ready to run.
+#[derive(Clone, Debug)]
+pub struct Rehearsal {
+    /// The conditions that keep it from starting.
+    pub blockers: Vec<Blocker>,
+    /// Whether `scenario` has a newer version or inter-broker protocol than the cluster, to get past a blocker.
+    pub is_upgraded: bool,
+    /// The cluster's sample with its controllers.
+    pub scenario: Scenario,
+    rows: Vec<Row>,
+}
+
+/// The worst result of one failure in one phase.
+#[derive(Clone, Debug)]
+pub struct Cell {
+    /// The phase in which the failure begins.
+    pub phase: Phase,
+    /// The result. Its `kind` is meaningless for the failures that only a migration has.
+    pub outcome: Outcome,
+    /// The first step that did not succeed with some seed, and the reason.
+    pub failed_step: Option<String>,
+}
+
+impl Cell {
+    /// Returns its value of `--show`.
+    pub fn slug(&self) -> String {
+        name(self.phase, &self.outcome.failure)
+    }
+}
+
+fn name(phase: Phase, failure: &str) -> String {
+    slug(&format!("{} {failure}", phase.name()).to_lowercase())
+}
+
+impl Rehearsal {
+    /// Plans the migration of a ZooKeeper-mode cluster to controllers in `sites`, or in the proposed ones if it is empty.
+    ///
+    /// # Errors
+    /// The cluster cannot be upgraded to a version that migrates, or it has none of `sites`.
+    pub fn of(
+        subject: &Subject,
+        analysis: &Analysis,
+        sample: &Sample,
+        (sites, config): (&[String], QuorumConfig),
+        goal: &Goal,
+    ) -> Result<Self, String> {
+        let mut blockers = migration::blockers(&subject.scenario.cluster.kafka);
+        let is_upgraded = !blockers.is_empty();
+        let mut scenario = sample.scenario.clone();
+        if is_upgraded {
+            let upgrade = [("kafka.version", NEWEST_VERSION), ("inter.broker.protocol.version", "3.9")];
+            scenario = scenario.with_settings(&upgrade)?;
+        }
+        blockers.extend(state_blockers(subject, analysis));
+        let site = |name: &String| {
+            let mut all = scenario.topology.site_ids();
+            all.find(|id| scenario.topology.site_name(*id) == name).ok_or_else(|| format!("there is no site {name}"))
+        };
+        let sites = match sites {
+            [] => migration::controller_sites(&scenario),
+            _ => sites.iter().map(site).collect::<Result<_, _>>()?,
+        };
+        migration::add_controllers(&mut scenario, &sites);
+        scenario.cluster.kafka.quorum.iter_mut().for_each(|quorum| quorum.config = config.clone());
+        let rows = phases::rows(&scenario, goal, subject.is_goal_only);
+        Ok(Self { blockers, is_upgraded, scenario, rows })
+    }
+
+    /// Returns the whole migration without a failure, as a scenario to add faults to.
+    pub fn runbook(&self) -> Scenario {
+        let step = Operation::Migrate(MigrationStep::to(StepGoal::Finalized));
+        Scenario { faults: vec![Planned::new(Span::ZERO, Span::ZERO, Fault::step(step))], ..self.scenario.clone() }
+    }
+
+    /// Returns every failure in every phase, row by row, with its value of `--show`.
+    pub fn failures(&self, goal: &Goal) -> Vec<(String, Failure)> {
+        let of_row =
+            |row: &Row| Phase::ALL.map(|phase| (name(phase, &row.failure.name), phase.with(&row.failure, goal)));
+        self.rows.iter().flat_map(of_row).collect()
+    }
+
+    /// Runs every failure in every phase. Returns a row of cells for each failure, of which the first is none at all.
+    /// `reruns` executes the search for the bugs behind violations.
+    ///
+    /// # Errors
+    /// An executor was interrupted.
+    pub fn run(
+        &self,
+        audit: &Audit<'_>,
+        reruns: Executor<'_, Cell>,
+        analysis: &Analysis,
+        sample: &Sample,
+    ) -> Result<Vec<Vec<Cell>>, Interrupted> {
+        let (goal, phases) = (audit.goal, Phase::ALL.len());
+        let failures = self.failures(goal);
+        let (first, each) = (audit.seeds.start, audit.seeds.end - audit.seeds.start);
+        let task = |index: u64| trial(&failures[(index / each) as usize].1, first + index % each);
+        let trials = (audit.executor)(failures.len() as u64 * each, &task)?;
+        let mut cells = Vec::new();
+        for (index, ((_, failure), trials)) in failures.iter().zip(trials.chunks(each as usize)).enumerate() {
+            let (row, phase) = (&self.rows[index / phases], Phase::ALL[index % phases]);
+            let goal = Goal { survive: Vec::from_iter(row.is_covered.then_some(failure.kind)), ..goal.clone() };
+            let mut outcome =
+                Audit { goal: &goal, seeds: audit.seeds.clone(), ..*audit }.outcome(failure, trials, first);
+            let failed_step = trials.iter().find_map(|it| it.failed_step.clone());
+            let is_unfinished = failed_step.is_some() && row.failure.scenario.faults.is_empty();
+            // A run can miss a race that the analysis of all partitions has found. KRaft has voters of its own.
+            let applies = |it| phase == Phase::Before || !matches!(it, Problem::NoQuorum | Problem::ZooKeeperConnect);
+            let is_doomed = analysis.misses().any(|it| it.applies_to(&row.failure) && applies(it.problem));
+            let is_sound = outcome.status != Status::Fail && !is_unfinished && !is_doomed;
+            outcome.meets_goal = outcome.meets_goal.map(|meets| meets && is_sound);
+            cells.push(Cell { phase, outcome, failed_step });
+        }
+        let explain = |index: u64| {
+            let mut cell = cells[index as usize].clone();
+            let outcome = &mut cell.outcome;
+            if outcome.status == Status::Fail {
+                attribute(outcome, &failures[index as usize].1);
+            }
+            for text in outcome.causes.iter_mut().map(|cause| &mut cause.text).chain([&mut outcome.headline]) {
+                *text = sample.translate(text);
+            }
+            cell
+        };
+        Ok(reruns(cells.len() as u64, &explain)?.chunks(phases).map(<[Cell]>::to_vec).collect())
+    }
+}
+
+/// Returns the blockers in the cluster's platform and current state.
+fn state_blockers(subject: &Subject, analysis: &Analysis) -> Vec<Blocker> {
+    let mut blockers = Vec::new();
+    let mut block = |problem: String, fix: &str| blockers.push(Blocker { problem, fix: fix.to_owned() });
+    if subject.census.platform == Platform::Msk {
+        block(
+            "Amazon MSK manages the controllers, so Kafka's own procedure does not apply".to_owned(),
+            "Follow MSK's procedure, or mirror the topics to a new KRaft cluster",
+        );
+    }
+    let assigned = subject.census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|it| &it.replicas);
+    let missing: BTreeSet<_> = assigned.filter(|id| !analysis.layout.brokers.contains_key(id)).collect();
+    for broker in missing {
+        block(
+            format!(
+                "partitions are assigned to broker {broker}, which is down or was not described, and the copy waits \
+                 for every assigned broker"
+            ),
+            "Start that broker, or reassign its replicas",
+        );
+    }
+    for finding in analysis.findings.iter().filter(|it| it.problem.is_current() && it.problem != Problem::MissingBroker)
+    {
+        let fix = finding.fix.as_deref().unwrap_or("Restore these partitions before the first rolling restart");
+        block(finding.text().trim_end_matches('.').to_owned(), fix.trim_end_matches('.'));
+    }
+    blockers
+}

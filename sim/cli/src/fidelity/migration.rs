@@ -1,0 +1,60 @@
+//! The table of the migration's outcomes in `sim fidelity`.
+
+use std::io::Write;
+
+use faultline_studies::fidelity::migration::{MigrationRun, simulate};
+use serde_json::json;
+
+use super::FidelityArgs;
+use crate::Failure;
+use crate::args::Format;
+use crate::campaign::Work;
+
+/// Most seeds per measured run. The outcomes hardly vary.
+const MAX_SEEDS: u64 = 10;
+/// Percentage of the seeds that must have the measured outcome. Some outcomes depend on a race.
+const NEEDED: u64 = 80;
+
+/// Returns the number of seeds per measured run.
+pub(super) fn seeds(args: &FidelityArgs) -> u64 {
+    (args.seeds.1 - args.seeds.0).min(MAX_SEEDS)
+}
+
+/// Simulates the runs, and prints the table and the outcome. Returns whether the model passes.
+pub(super) fn compare(
+    runs: &[MigrationRun],
+    args: &FidelityArgs,
+    work: &Work,
+    out: &mut impl Write,
+) -> Result<bool, Failure> {
+    let rigs = runs.iter().map(MigrationRun::scenario).collect::<Result<Vec<_>, _>>().map_err(Failure::Input)?;
+    let each = seeds(args);
+    let task = |index: u64| simulate(&rigs[(index / each) as usize], args.seeds.0 + index % each);
+    let outcomes: Vec<_> = work.map(0..runs.len() as u64 * each, task).into_values().collect();
+    if work.is_interrupted() {
+        return Ok(false);
+    }
+    let mut rows = Vec::new();
+    let mut text = format!("\nMigration from ZooKeeper to KRaft (seeds with the measured outcome, of {each})\n");
+    let mut agreeing_runs = 0;
+    for (run, simulated) in runs.iter().zip(outcomes.chunks(each as usize)) {
+        let real = run.outcome();
+        let same = simulated.iter().filter(|it| **it == real).count() as u64;
+        let agrees = same * 100 >= each * NEEDED;
+        let other = simulated.iter().find(|it| **it != real).map(|it| format!("; otherwise {}", it.text()));
+        let mark = if agrees { "" } else { "  differs" };
+        text += &format!("  {:<27}{same:>3}  {}{}{mark}\n", run.case, real.text(), other.unwrap_or_default());
+        rows.push(json!({"case": run.case, "real": real, "simulated": simulated, "agrees": agrees}));
+        agreeing_runs += usize::from(agrees);
+    }
+    let pass = agreeing_runs == runs.len();
+    let reason =
+        format!("{agreeing_runs} of {} measured runs have their outcome in {NEEDED} % of the seeds", runs.len());
+    match args.format {
+        Format::Text => writeln!(out, "{text}{}  migration: {reason}", if pass { "PASS" } else { "FAIL" })?,
+        Format::Json => {
+            writeln!(out, "{}", json!({"type": "migration", "runs": rows, "pass": pass, "reason": reason}))?
+        }
+    }
+    Ok(pass)
+}

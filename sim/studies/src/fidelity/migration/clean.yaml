@@ -1,0 +1,4 @@
+phases: {faults: 70s}
+schedule:
+  steps:
+    - {at: 60s, step: migrate, to: finalized}
