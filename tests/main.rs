@@ -20,6 +20,7 @@ mod library;
 mod links;
 mod losses;
 mod metrics;
+mod migration;
 mod mirrors;
 mod monitors;
 mod names;

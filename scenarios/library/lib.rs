@@ -204,6 +204,9 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "old-metadata-log-kept",
     "empty-migration-node",
     "copy-without-transaction",
+    "unregistered-accepts-stale",
+    "driver-drops-election",
+    "znode-version-ahead",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

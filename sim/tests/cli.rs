@@ -65,6 +65,8 @@ mod recomputed_summary;
 
 #[path = "cli/bootstrap.rs"]
 mod bootstrap;
+#[path = "cli/migration.rs"]
+mod migration;
 #[path = "cli/own_cluster.rs"]
 mod own_cluster;
 #[path = "cli/serve.rs"]

@@ -203,7 +203,8 @@ invariants! {
     ZkBeforeRpc, "O-ZK-BEFORE-RPC", Operations, migration::dual_write, "a ZooKeeper-mode broker learns of a leader epoch only after ZooKeeper has it";
     MigrationKeeps, "O-MIGRATION-KEEPS", Operations, migration::copy, "a migration changes no topic, partition state or configuration, and repeats no producer id";
     CopyAtomic, "O-COPY-ATOMIC", Operations, migration::copy, "the metadata log has all of ZooKeeper's metadata or none, and ZooKeeper is overwritten only after the copy";
-    RollbackSafe, "O-ROLLBACK-SAFE", Operations, migration::rollback, "at a rollback, ZooKeeper's ISRs have every committed record and its leader epochs are current";
+    RollbackSafe, "O-ROLLBACK-SAFE", Operations, migration::rollback, "at a rollback, ZooKeeper has every partition with records, and its ISRs have every committed record";
+    RollbackEpoch, "O-ROLLBACK-EPOCH", Operations, migration::rollback, "at a rollback, no broker has led in a later leader epoch than the one in ZooKeeper";
     Final, "O-FINAL", Operations, migration::writers, "a migration is finalised only when no ZooKeeper-mode broker is left";
     MigrationDone, "L-MIGRATION-DONE", Recovery, migration::progress, "the metadata is copied once every broker is ready";
     DualWriteResumes, "L-DUAL-WRITE-RESUMES", Recovery, migration::progress, "ZooKeeper catches up with the metadata log, without a controller restart";

@@ -62,11 +62,10 @@ pub fn blockers(kafka: &Kafka) -> Vec<Blocker> {
     let mut blockers = Vec::new();
     let mut block = |problem: String, fix: String| blockers.push(Blocker { problem, fix });
     let release = kafka.release();
+    let upgrade =
+        format!("Upgrade the brokers to {NEWEST_VERSION}, and then raise inter.broker.protocol.version to 3.9");
     if release.is_some_and(|release| !release.has(OLDEST_VERSION)) {
-        block(
-            format!("Kafka {} cannot migrate in production; that needs 3.6 to 3.9", kafka.version),
-            format!("Upgrade the brokers to {NEWEST_VERSION}, and then raise inter.broker.protocol.version to 3.9"),
-        );
+        block(format!("Kafka {} cannot migrate in production; that needs 3.6 to 3.9", kafka.version), upgrade);
         return blockers;
     }
     let default = release.map(|release| release.protocol());
@@ -75,7 +74,22 @@ pub fn blockers(kafka: &Kafka) -> Vec<Blocker> {
     let oldest = protocols.iter().filter_map(|(id, protocol)| Some(((*protocol)?, *id))).min();
     let Some((protocol, broker)) = oldest else { return blockers };
     let own = release.map_or_else(|| "3.9".to_owned(), |release| release.protocol().to_string());
-    let fix = format!("Set inter.broker.protocol.version={own} on every broker, in a rolling restart of its own");
+    // `KafkaConfig.validateValues` (KIP-858).
+    let lacks_jbod = ProtocolVersion::parse("3.6").is_ok_and(|last| protocol <= last);
+    let with_jbod = kafka.brokers.iter().filter(|it| lacks_jbod && it.config.log_dirs.paths().len() > 1);
+    let with_jbod: Vec<String> = with_jbod.map(|it| it.id.to_string()).collect();
+    let fix = match release {
+        Some(release) if !with_jbod.is_empty() && !release.has("3.7.0") => upgrade,
+        _ => format!("Set inter.broker.protocol.version={own} on every broker, in a rolling restart of its own"),
+    };
+    if !with_jbod.is_empty() {
+        let noun = if with_jbod.len() == 1 { "broker" } else { "brokers" };
+        let ids = with_jbod.join(", ");
+        block(
+            format!("several log.dirs ({noun} {ids}) need inter.broker.protocol.version 3.7 to migrate"),
+            fix.clone(),
+        );
+    }
     let last_too_old = if release.is_some_and(|release| release.has(NEEDS_TRANSACTIONS)) { "3.5" } else { "3.3" };
     if ProtocolVersion::parse(last_too_old).is_ok_and(|last| protocol <= last) {
         block(
@@ -89,17 +103,6 @@ pub fn blockers(kafka: &Kafka) -> Vec<Blocker> {
                  own metadata.version"
             ),
             fix,
-        );
-    }
-    // `KafkaConfig.validateValues` (KIP-858).
-    let lacks_jbod = ProtocolVersion::parse("3.6").is_ok_and(|last| protocol <= last);
-    if let Some(broker) = kafka.brokers.iter().find(|it| lacks_jbod && it.config.log_dirs.paths().len() > 1) {
-        block(
-            format!(
-                "broker {} has several log.dirs, which need inter.broker.protocol.version 3.7 to migrate",
-                broker.id
-            ),
-            format!("Upgrade the brokers to {NEWEST_VERSION}, and then raise inter.broker.protocol.version to 3.9"),
         );
     }
     blockers

@@ -74,8 +74,8 @@ pub(super) fn import(
     let findings_of = &mut findings;
     let migrates = |source: &&Source| source.value(MIGRATION).is_some_and(|value| value.eq_ignore_ascii_case("true"));
     if let Some(source) = sources.iter().find(migrates).filter(|_| !sources.iter().all(is_kraft)) {
-        let message = "migration from ZooKeeper to KRaft is not simulated; pass only the ZooKeeper-mode brokers and zoo.cfg, \
-             or only the KRaft nodes";
+        let message = "a migration from ZooKeeper to KRaft in progress cannot be imported; pass only the ZooKeeper-mode \
+             brokers and zoo.cfg, which `sim audit --migration` migrates, or only the KRaft nodes";
         findings_of.error(source.place(MIGRATION), message);
         return Err(findings.errors);
     }

@@ -34,7 +34,7 @@ fn unsimulated_server_settings_are_listed_apart_from_harmless_ones() {
 fn a_migration_with_its_controllers_is_refused_by_name() {
     let brokers = [("b", MIGRATING), ("c", "process.roles=controller\nnode.id=9\n")];
     let error = imported(&Files { brokers: &brokers, ..Files::default() }).unwrap_err();
-    assert!(error.starts_with("b:3: migration from ZooKeeper to KRaft is not simulated"), "{error}");
+    assert!(error.starts_with("b:3: a migration from ZooKeeper to KRaft in progress cannot be"), "{error}");
 }
 
 #[test]

@@ -13,6 +13,7 @@ use faultline_types::zk::protocol::Txn;
 use super::InvariantChecker;
 use crate::config::ProcessKind;
 use crate::migration::{Migration, copy, dual_write, rollback, writers};
+use crate::views::store::StoreEvent;
 use crate::views::store::Takeover;
 
 impl InvariantChecker {
@@ -168,7 +169,16 @@ impl InvariantChecker {
         self.broker_epoch.switch_store();
         (self.transitions, self.reload) = Default::default();
         let mut events = std::mem::take(&mut self.events);
+        let known = self.seen.roster.config.partitions.len();
         self.seen.store.adopt(new, &mut self.seen.roster, &mut events);
+        self.isr_members.on_takeover(at);
+        for event in &events {
+            if let StoreEvent::PartitionState { partition, now, .. } = event
+                && *partition < known
+            {
+                self.one_leader_per_epoch.on_rollback(*partition, now.leader_epoch);
+            }
+        }
         self.on_store_events(&mut events, at, process);
         self.events = events;
         self.assess_survivors(at);

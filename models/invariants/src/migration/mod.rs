@@ -59,7 +59,7 @@ impl Migration {
                 *it = (state, it.1.filter(|_| state != DriverState::Inactive));
             }),
             MigrationEvent::DriverFailed { error, .. } => {
-                self.driver(process).into_iter().for_each(|it| it.1 = Some(error))
+                self.driver(process).into_iter().for_each(|it| it.1 = Some(error));
             }
             MigrationEvent::DriverRecovered => self.driver(process).into_iter().for_each(|it| it.1 = None),
             MigrationEvent::Registered { .. }

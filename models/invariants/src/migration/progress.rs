@@ -1,10 +1,12 @@
 //! L-MIGRATION-DONE and L-DUAL-WRITE-RESUMES: once every broker has been restarted for the migration, the metadata is
 //! copied; from then on `/migration` follows the metadata log, without a restart of the controller.
 
+use faultline_types::id::ProcessId;
 use faultline_types::kafka::migration::{DriverError, DriverState, MigrationState, NodeMode};
 use faultline_types::time::Span;
 
 use super::{Migration, Quorum};
+use crate::ProcessKind;
 use crate::recovery::conditions::{Conditions, Subject};
 use crate::views::Views;
 
@@ -18,6 +20,11 @@ impl Migration {
     pub(crate) fn unmet_copy(&self, views: Views<'_>, unmet: &mut Conditions<'_>) {
         let is_due = self.state().is_none_or(|state| state == MigrationState::PreMigration);
         let Some(quorum) = self.quorum.as_ref().filter(|_| is_due) else { return };
+        // The copy also waits for every controller.
+        let mut processes = (0..).map(ProcessId).zip(&views.roster.config.processes);
+        if processes.any(|(id, it)| matches!(it.kind, ProcessKind::Controller(_)) && views.roster.is_lost(id)) {
+            return;
+        }
         let mut since = quorum.created;
         for (id, process) in &views.roster.brokers {
             match self.modes.get(process).filter(|(mode, _)| *mode == NodeMode::Migrating) {
@@ -29,7 +36,10 @@ impl Migration {
             }
         }
         unmet.add(since, Subject::Quorum, || {
-            format!("every broker is ready, but the metadata has not been copied: {}", quorum.driver(views))
+            format!(
+                "every broker has the migration flag, but the metadata has not been copied: {}",
+                quorum.driver(views)
+            )
         });
     }
 

@@ -1,5 +1,6 @@
-//! O-ROLLBACK-SAFE: when a broker becomes controller again, ZooKeeper has every partition with records, each of its ISR
-//! members has every committed record, and no broker has led in a later leader epoch than the stored one.
+//! O-ROLLBACK-SAFE and O-ROLLBACK-EPOCH: when a broker becomes controller again, ZooKeeper has every partition with
+//! records, each of its ISR members has every committed record, and no broker has led in a later leader epoch than the
+//! stored one.
 
 use faultline_types::kafka::migration::StoredMetadata;
 
@@ -12,11 +13,13 @@ pub(crate) const SOURCE: &str = "KIP-866; measured on Kafka 3.9.1";
 /// Compares ZooKeeper with the brokers, before the store view adopts it.
 pub(crate) fn check(zookeeper: &StoredMetadata, views: Views<'_>, check_log: &mut CheckLog) {
     check_log.record_checks(Invariant::RollbackSafe, 1);
+    check_log.record_checks(Invariant::RollbackEpoch, 1);
     let mut hazards: Vec<_> =
         views.store.live_partitions().filter_map(|it| Some((hazard(it, zookeeper, views)?, it))).collect();
     hazards.sort_by_key(|(hazard, _)| !hazard.loses_records);
-    for (Hazard { what, permit, .. }, partition) in hazards {
-        check_log.record_violation(Invariant::RollbackSafe, permit, views.at, views.process, || {
+    for (Hazard { what, permit, loses_records }, partition) in hazards {
+        let invariant = if loses_records { Invariant::RollbackSafe } else { Invariant::RollbackEpoch };
+        check_log.record_violation(invariant, permit, views.at, views.process, || {
             (
                 format!("the migration was rolled back while ZooKeeper was behind: {what}"),
                 views.partition_state(partition),

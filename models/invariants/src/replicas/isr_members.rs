@@ -61,6 +61,11 @@ impl IsrMembers {
         self.added_while_dead.push(Vec::new());
     }
 
+    /// Restarts the brokers' absences when another store takes over, whose controller has yet to handle them.
+    pub(crate) fn on_takeover(&mut self, at: Instant) {
+        self.gone_since.iter_mut().flatten().for_each(|since| *since = at);
+    }
+
     /// Records a new ZooKeeper leader.
     pub(crate) fn on_zk_leader(&mut self, at: Instant) {
         self.sessions_from = at;

@@ -28,6 +28,11 @@ impl OneLeaderPerEpoch {
         Self { partitions: SharedVec::new(partitions) }
     }
 
+    /// Forgets the stored epochs after `epoch`, which a rollback of a migration has discarded.
+    pub(crate) fn on_rollback(&mut self, partition: usize, epoch: i32) {
+        self.partitions[partition].stored.retain(|(stored, _)| *stored <= epoch);
+    }
+
     pub(crate) fn add_partition(&mut self) {
         self.partitions.push(Epochs::default());
     }

@@ -784,10 +784,10 @@ defects! {
         ticket: "KRaftMigrationDriver, no ticket found", invariants: ["L-DUAL-WRITE-RESUMES"], fixed_in: "never", since: "3.4.0",
     }
     /// No ticket: the migration driver's ZooKeeper session expires while it writes a change. The change reaches neither
-    /// ZooKeeper nor the ZooKeeper-mode brokers, although later ones do. If it expires while the driver handles its
-    /// election, the driver stays inactive. Faultline's fix: the driver starts again from its claim.
+    /// ZooKeeper nor the ZooKeeper-mode brokers, although later ones do. Faultline's fix: the driver claims ZooKeeper
+    /// and syncs again.
     DualWriteDropsChange = "MG02", "dual-write-drops-change", Kafka {
-        ticket: "MigrationEvent.handleException, no ticket found", invariants: ["O-DUAL-WRITE", "L-MIGRATION-DONE", "L-DUAL-WRITE-RESUMES"], fixed_in: "never", since: "3.4.0",
+        ticket: "MigrationEvent.handleException, no ticket found", invariants: ["O-DUAL-WRITE", "L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "never", since: "3.4.0",
     }
     /// No ticket: the response to a KRaft controller's claim of `/controller` is lost. The controller then takes its
     /// own epoch for a rival's, and stays in BECOME_CONTROLLER until it fails over. Faultline's fix: it recognises its
@@ -884,5 +884,22 @@ defects! {
     /// leaves a part of it in the metadata log. Later versions refuse to migrate such a cluster.
     CopyWithoutTransaction = "MG21", "copy-without-transaction", Kafka {
         ticket: "KAFKA-17457", invariants: ["O-COPY-ATOMIC"], fixed_in: "3.7.2, 3.8.1, 3.9.0", since: "3.4.0",
+    }
+    /// No ticket: a ZooKeeper-mode broker serves before it has registered with the quorum, and until then accepts a
+    /// KRaft controller's request for any broker epoch. A deposed controller can make it lead in an old leader epoch.
+    /// Faultline's fix: it rejects such requests until it has registered.
+    UnregisteredAcceptsStale = "MG22", "unregistered-accepts-stale", Kafka {
+        ticket: "ZkBrokerEpochManager, no ticket found", invariants: ["R-EPOCH-CACHE-MONOTONIC", "R-LEADER-COMPLETE"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: a controller is elected while it cannot reach ZooKeeper, and its session expires. Its driver drops the
+    /// election and stays inactive until the controller fails over. Faultline's fix: it handles the election again.
+    DriverDropsElection = "MG23", "driver-drops-election", Kafka {
+        ticket: "KRaftLeaderEvent, no ticket found", invariants: ["L-DUAL-WRITE-RESUMES", "L-MIGRATION-DONE"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket: a driver's sync raises each znode's version above its partition epoch. After a rollback, the
+    /// controller rejects a leader's ISR changes until the next leader epoch. Faultline's fix: the leader adopts the
+    /// version.
+    ZnodeVersionAhead = "MG24", "znode-version-ahead", Kafka {
+        ticket: "KRaftMigrationZkWriter.handleTopicsSnapshot, no ticket found", invariants: ["L-ISR-FULL", "L-ISR-CHANGE-RESOLVED"], fixed_in: "never", since: "3.4.0",
     }
 }

@@ -1,7 +1,7 @@
 //! The state of a migration from ZooKeeper to KRaft, and the conditions in it that keep brokers uninformed.
 
 use faultline_types::chunked_map::ChunkedMap;
-use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
+use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::migration::{DriverError, DriverState, MigrationEvent, MigrationState, NodeMode};
 use faultline_types::kafka::znode::{self, PartitionStateZnode};
@@ -35,6 +35,8 @@ pub(super) struct Migration {
     versions: ChunkedMap<TopicPartition, i32>,
     /// The brokers that have registered with the current quorum.
     pub(super) registered: Vec<BrokerId>,
+    /// The last fault that cut each node off from a controller before the copy.
+    pub(super) cut_off: ChunkedMap<ProcessId, FaultId>,
     /// The times at which the other kind of controller took over.
     pub(super) switches: Vec<Instant>,
     /// The last broker that exited because it could not register with the quorum, with the time.
@@ -143,6 +145,13 @@ impl Migration {
         self.switches.len() % 2 == 1
     }
 
+    /// Returns whether a partition's leader still has the partition epoch from before a rollback, which is below the
+    /// version of its znode.
+    pub(super) fn is_version_ahead(&self, partition: TopicPartition) -> bool {
+        let both = self.kraft.get(&partition).zip(self.zookeeper.get(&partition)).filter(|_| !self.has_quorum);
+        both.is_some_and(|(kraft, znode)| znode.leader_epoch == kraft.0 && znode.version > kraft.1)
+    }
+
     pub(super) fn mode(&self, process: ProcessId) -> NodeMode {
         self.modes.get(&process).copied().unwrap_or_default()
     }
@@ -205,6 +214,9 @@ pub(super) enum Hazard {
         version: i32,
         partition_epoch: i32,
     },
+    VersionAhead {
+        partition: TopicPartition,
+    },
     /// A rollback has handed over to ZooKeeper while it lacked changes, of this partition if one is given.
     RolledBackBehind {
         partition: Option<TopicPartition>,
@@ -231,6 +243,7 @@ impl Hazard {
             Self::DriverStuck { .. }
             | Self::ChangeDropped { .. }
             | Self::RaftEpoch { .. }
+            | Self::VersionAhead { .. }
             | Self::VersionBehind { .. } => CauseId::KnownDefect,
         }
     }
@@ -283,6 +296,11 @@ impl Hazard {
                  its brokers knew, so they ignored the new controller's updates.",
                 name(partition)
             ),
+            Self::VersionAhead { partition } => format!(
+                "After the rollback the znode of {} had a version above its leader's partition epoch, so the controller \
+                 rejected every ISR change.",
+                name(partition)
+            ),
             Self::RolledBackBehind { partition } => format!(
                 "The migration was rolled back while ZooKeeper was behind the metadata log, so the new controller started \
                  from {}.",
@@ -314,7 +332,8 @@ impl Hazard {
                  ZooKeeper session expiry of a controller."
             }
             Self::AwaitsNode { .. } => {
-                "Start that node with the migration flag, or reassign a retired broker's replicas."
+                "Make sure that this node runs with the migration flag and reaches the controllers. Reassign the replicas \
+                 of a retired broker."
             }
             Self::FinalizedEarly { .. } => {
                 "Restart the remaining brokers in KRaft mode. Finalise only after the last one."
@@ -326,6 +345,7 @@ impl Hazard {
             Self::NoController => "Delete /controller as soon as the controllers have stopped.",
             Self::RaftEpoch { .. } => "Set /controller_epoch to at least the last Raft epoch, and delete /controller.",
             Self::VersionBehind { .. } => "Restart the partition's brokers, without waiting for them to be in sync.",
+            Self::VersionAhead { .. } => "Restart the partition's leader, without waiting for a full ISR.",
             Self::RolledBackBehind { .. } => {
                 "Stop the controllers only when the offset in /migration is advancing and no partition is under-replicated."
             }

@@ -475,7 +475,9 @@ impl Cluster {
         }
         self.followers.sample(&diagnosis, now);
         self.control.sample(&diagnosis, now);
+        let cut_off = diagnosis.cut_off_from_quorum();
         self.state.harmed_sessions = diagnosis.harmed_sessions();
+        self.state.migration.iter_mut().for_each(|migration| migration.cut_off.extend(cut_off.iter().copied()));
     }
 
     fn finish(mut self, now: Instant, checks: &CheckResults, impact: &mut Impact) {
@@ -526,8 +528,10 @@ impl Cluster {
         let (losses, loss_causes) = self.losses.finish(self.metrics.losses(), self.id, state);
         causes.extend(self.halts.cause(now, checks, state));
         causes.extend(self.followers.cause(now, checks, state));
-        if let Some((report, first)) = in_order(checks).first() {
-            let chain = Diagnosis::new(state).migration_violation(report.law);
+        let violations = in_order(checks);
+        if let Some((_, first)) = violations.first() {
+            let at_once = violations.iter().filter(|(_, it)| it.at == first.at).map(|(report, _)| report.law);
+            let chain = Diagnosis::new(state).migration_violation(&Vec::from_iter(at_once));
             causes.extend(chain.map(|chain| chain.cause(Symptom::Violation, first.at, state)));
         }
         impact.losses.extend(losses);

@@ -172,7 +172,10 @@ fn timeout(step: &StepResult, state: &State) -> (String, String) {
     if let Some(reason) = reason {
         return (reason.text(state), reason.fix(state).unwrap_or_else(|| repeat("that replica is back")));
     }
-    (Reason::Unknown.text(state), repeat("the cluster has settled"))
+    match diagnosis.stalled_migration().filter(|_| state.is_kraft()) {
+        Some(chain) => (chain.text(state), chain.reason.fix(state).unwrap_or_default()),
+        None => (Reason::Unknown.text(state), repeat("the cluster has settled")),
+    }
 }
 
 /// Returns the conditions under which Kafka rejects a kind of step, and the remedy.

@@ -74,6 +74,10 @@ pub(super) fn text(who: &str, event: &MigrationEvent) -> Option<String> {
         MigrationEvent::DriverFailed { state: DriverState::DualWrite, error: error @ DriverError::BadVersion } => {
             format!("dual write stops: {who} gets {error}")
         }
+        // The controllers race to create `/migration`, and the losers read it at their next poll.
+        MigrationEvent::DriverFailed { state: DriverState::Uninitialized, error: DriverError::NodeExists } => {
+            return None;
+        }
         MigrationEvent::LagHidden => format!("ZkWriteBehindLag of {who} reads 0, although its writes keep failing"),
         MigrationEvent::DriverFailed { state, error } => {
             format!("the driver of {who} fails in {state} with {error}")

@@ -53,7 +53,7 @@ pub(super) fn compare(
     match args.format {
         Format::Text => writeln!(out, "{text}{}  migration: {reason}", if pass { "PASS" } else { "FAIL" })?,
         Format::Json => {
-            writeln!(out, "{}", json!({"type": "migration", "runs": rows, "pass": pass, "reason": reason}))?
+            writeln!(out, "{}", json!({"type": "migration", "runs": rows, "pass": pass, "reason": reason}))?;
         }
     }
     Ok(pass)

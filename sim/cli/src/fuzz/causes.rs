@@ -27,7 +27,7 @@ pub(super) fn of(
         let cause = match index {
             _ if is_interrupted => Err("the campaign was interrupted".to_owned()),
             ..MAX_GROUPS => rerun(group, dir),
-            _ => Err(format!("only the {MAX_GROUPS} largest groups are rerun")),
+            _ => hazard(group, dir).ok_or_else(|| format!("only the {MAX_GROUPS} largest groups are rerun")),
         };
         (group.smallest, cause.unwrap_or_else(|why| format!("{}: cause unknown ({why}).", group.law)))
     };
@@ -48,6 +48,10 @@ fn plan(group: &Group, dir: Option<&Path>) -> Result<Plan, String> {
     let name = group.replay.as_ref().ok_or("there is no replay file to rerun")?;
     let record = file::read(&dir.unwrap_or(Path::new("")).join(name)).map_err(|error| error.to_string())?;
     Ok(Plan { scenario: record.scenario.into(), seeds: record.seeds, schedule: record.schedule })
+}
+
+fn hazard(group: &Group, dir: Option<&Path>) -> Option<String> {
+    Some(bugs::hazard(&plan(group, dir).ok()?)?.text)
 }
 
 fn rerun(group: &Group, dir: Option<&Path>) -> Result<String, String> {

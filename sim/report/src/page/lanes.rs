@@ -11,6 +11,7 @@ use faultline_types::guest::Report;
 use faultline_types::id::{BrokerId, ClusterId, ProcessId};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::metrics::Metric;
+use faultline_types::kafka::migration::{DriverError, DriverState, MigrationEvent, NodeMode};
 use faultline_types::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
 use faultline_types::time::Instant;
 
@@ -64,6 +65,8 @@ struct Member {
     controls: Option<i32>,
     role: Option<(ZkRole, u32)>,
     quorum_role: Option<QuorumRole>,
+    /// Its part in a migration, such as `dual write`; empty outside one.
+    phase: &'static str,
     /// Number of MirrorMaker tasks, and whether further tasks are withheld.
     tasks: Option<(u16, bool)>,
     /// The roles that a guest claims, each with its epoch.
@@ -101,11 +104,12 @@ impl Member {
             ("mirror", _, Some((0, false)) | None) => ("waiting", "no tasks assigned".to_owned()),
             ("mirror", _, Some((tasks, _))) => ("up", many(tasks.into(), "task")),
             _ => match (self.controls, self.quorum_role) {
-                (Some(epoch), _) => ("controller", format!("epoch {epoch}")),
+                (Some(epoch), _) if self.phase.is_empty() => ("controller", format!("epoch {epoch}")),
+                (Some(epoch), _) => ("controller", format!("epoch {epoch}, {}", self.phase)),
                 (None, Some(QuorumRole::Follower)) => ("following", String::new()),
                 (None, Some(QuorumRole::Leader)) => ("leading", "not yet the active controller".to_owned()),
                 (None, Some(_)) => ("looking", String::new()),
-                (None, None) => ("up", String::new()),
+                (None, None) => ("up", self.phase.to_owned()),
             },
         }
     }
@@ -120,6 +124,21 @@ impl Member {
         let (state, more) = self.state();
         self.states.set(now, state, more);
     }
+}
+
+/// Returns the part in a migration that an event gives its process.
+fn phase(event: &MigrationEvent) -> Option<&'static str> {
+    Some(match event {
+        MigrationEvent::Restarted { mode: NodeMode::ZooKeeper } => "ZooKeeper mode",
+        MigrationEvent::Restarted { mode: NodeMode::Migrating } => "with the migration flag",
+        MigrationEvent::Restarted { mode: NodeMode::Kraft } => "KRaft mode",
+        MigrationEvent::Driver { state: DriverState::DualWrite } => "dual write",
+        MigrationEvent::Driver { .. } => "no dual write yet",
+        MigrationEvent::DriverFailed { state: DriverState::DualWrite, error: DriverError::BadVersion } => {
+            "dual write stopped"
+        }
+        _ => return None,
+    })
 }
 
 /// All processes.
@@ -169,6 +188,7 @@ impl Processes {
                 controls: None,
                 role: None,
                 quorum_role: None,
+                phase: "",
                 tasks: None,
                 claims: BTreeMap::new(),
                 has_returned: false,
@@ -199,6 +219,7 @@ impl Processes {
                 member.count_leaders(at, 0);
                 member.session.set(at, "none", String::new());
             }
+            Observation::Migration { event } => member.phase = phase(event).unwrap_or(member.phase),
             Observation::BrokerRemoved => member.is_retired = true,
             Observation::BrokerReplaced { broker } => {
                 let Some(old) = self.brokers.insert((member.cluster, *broker), who) else { return };

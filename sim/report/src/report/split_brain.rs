@@ -6,7 +6,7 @@ use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::{about, many};
 use faultline_engine::kernel::Observer;
 use faultline_scenario::Scenario;
-use faultline_scenario::deployment::{Deployment, Process};
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_types::id::ProcessId;
 use faultline_types::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
 use faultline_types::time::{Instant, Span};
@@ -140,6 +140,10 @@ impl<'a> SplitBrains<'a> {
 
     /// Swaps the roles if the controller that became active last has the older epoch: it learned late of its election.
     fn by_epoch(&self, overlap: &Overlap) -> Overlap {
+        // The epochs of the two kinds of controller are unrelated.
+        if matches!(self.kinds(overlap), [true, false] | [false, true]) {
+            return *overlap;
+        }
         match (self.epoch(overlap.stale, overlap), self.epoch(overlap.new, overlap)) {
             (Some(first), Some(second)) if second < first => {
                 Overlap { stale: overlap.new, new: overlap.stale, elected: overlap.from, ..*overlap }
@@ -164,8 +168,13 @@ impl<'a> SplitBrains<'a> {
     /// Describes why a second controller could be elected.
     fn election(&self, overlap: &Overlap) -> String {
         let [stale, new] = [overlap.stale, overlap.new].map(|id| self.deployment.name(id));
-        if self.is_kraft(overlap) {
-            return format!("A majority of the voters elected {new} in a new epoch, without {stale}.");
+        match self.kinds(overlap) {
+            [true, true] => return format!("A majority of the voters elected {new} in a new epoch, without {stale}."),
+            [false, true] => return format!("{new} replaced /controller to take over from ZooKeeper mode."),
+            [true, false] => {
+                return format!("{new} found no /controller znode, although the KRaft quorum was running.");
+            }
+            [false, false] => {}
         }
         let Some(Expiry { leader, at, timeout, resigned }) = self.expiry(overlap) else {
             return format!("{new} found no /controller znode, although ZooKeeper had not expired {stale}'s session.");
@@ -339,7 +348,12 @@ impl<'a> SplitBrains<'a> {
     }
 
     fn is_kraft(&self, overlap: &Overlap) -> bool {
-        self.cluster(overlap).cluster.kafka.is_kraft()
+        self.kinds(overlap) == [true; 2]
+    }
+
+    /// Returns whether the stale and the new controller are KRaft controllers. They differ only in a migration.
+    fn kinds(&self, overlap: &Overlap) -> [bool; 2] {
+        [overlap.stale, overlap.new].map(|id| matches!(self.process(id).kind, ProcessKind::Controller { .. }))
     }
 
     fn start(&self) -> Instant {

@@ -98,6 +98,23 @@ pub(super) fn settle(causes: &mut Vec<Cause>) {
     causes.iter_mut().for_each(crate::rerun::fixes::label_advice);
 }
 
+/// Returns the operator's remedy for a bug of the migration, after a space; empty for other bugs.
+fn workaround(defect: Defect) -> &'static str {
+    match defect {
+        Defect::MigrationReplyLost | Defect::OwnClaimRefused | Defect::DriverDropsElection => {
+            " Restart the active controller when the offset in /migration stops advancing."
+        }
+        Defect::DualWriteDropsChange => " Restart the active controller after its ZooKeeper session has expired.",
+        Defect::StaleMigrationNode => " Delete /migration in every rollback.",
+        Defect::FinalizedTooEarly => " Remove the controllers' flag only when every broker runs in KRaft mode.",
+        Defect::RaftEpochInPartitionState => " Set /controller_epoch to the Raft epoch during a rollback.",
+        Defect::ZnodeVersionBehind | Defect::ZnodeVersionAhead => {
+            " After a rollback, restart the brokers of stalled partitions without waiting for full ISRs."
+        }
+        _ => "",
+    }
+}
+
 /// Returns the bugs among `defects` that are known to violate an invariant.
 pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
     let id = faultline_invariants::Invariant::named(invariant).map_or(invariant, |invariant| invariant.name());
@@ -127,7 +144,7 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
 /// Returns a sentence that names the versions that fix a bug.
 pub fn fix(defect: Defect) -> String {
     match defect.facts().fixed_in {
-        "never" => format!("No release fixes {} yet.", defect.word()),
+        "never" => format!("No release fixes {} yet.{}", defect.word(), workaround(defect)),
         // Only some of the affected components have a fix.
         releases if releases.ends_with("never") => {
             format!("No release fixes {} completely: {releases}.", defect.word())

@@ -58,7 +58,14 @@ pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
     let finished = budget.run(0, || plan.begin(), &mut |_: &Observed| {}).ok()?;
     let mut inquiry = Inquiry::new(plan, &finished).filter(|it| it.violation.law == invariant)?;
     let found = inquiry.search(None);
-    Some(inquiry.cause(found))
+    let cause = inquiry.cause(found);
+    Some(if cause.id == CauseId::KnownDefect { cause } else { hazard(plan).unwrap_or(cause) })
+}
+
+/// Returns the hazard of a migration that led to a run's first violation, if any did. This takes one run.
+pub fn hazard(plan: &Plan) -> Option<Cause> {
+    let (_, answer) = plan.scenario.cluster.kafka.migrates().then(|| Answer::of_run(plan.begin()))?;
+    answer.causes.into_iter().find(violations::is_mechanism)
 }
 
 /// The reruns for one violation.

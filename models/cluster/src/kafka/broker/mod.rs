@@ -227,11 +227,14 @@ impl Broker {
 
     fn start(&mut self, ctx: &mut Ctx<'_>) {
         if let Some((spec, version)) = self.installed.take() {
-            ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&spec.config) });
+            let is_same = (&spec.config, spec.release) == (&self.parts.spec.config, self.parts.spec.release);
             self.parts.replicas.install(Arc::clone(&spec.config), spec.defects, spec.release);
             self.parts.spec = *spec;
             let before = self.node_mode;
             self.crash(Loss::Memory, ctx.random);
+            if !is_same || self.node_mode == before {
+                ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&self.parts.spec.config) });
+            }
             if self.node_mode != before {
                 ctx.observe(Observation::Migration { event: MigrationEvent::Restarted { mode: self.node_mode } });
             }

@@ -54,6 +54,21 @@ impl ReplicaManager {
         self.complete_woken_fetches(ctx, cache);
     }
 
+    /// Applies the states that differ from the known ones only in their partition epoch and ISR.
+    pub(crate) fn adopt_partition_epochs(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        cache: &MetadataCache,
+        updates: &[PartitionLeadership],
+    ) {
+        let is_current = |update: &&PartitionLeadership| {
+            let known = self.partitions.get(update.partition);
+            known.is_some_and(|it| (it.topic_id, it.leader_epoch) == (update.topic_id, update.state.leader_epoch))
+        };
+        let current: Vec<_> = updates.iter().filter(is_current).cloned().collect();
+        self.follow_metadata(ctx, cache, &current);
+    }
+
     /// Makes a partition leaderless: a leader steps down, and a follower stops fetching.
     fn lose_leader(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, assigned: &PartitionLeadership) {
         self.remove_fetcher(id);

@@ -71,6 +71,9 @@ impl<'a> Waivers<'a> {
         if self.checker.permanent.as_ref().is_some_and(|permanent| !permanent.has_quorum) {
             return Some(Permit::NoSurvivingQuorum);
         }
+        if let Some(permit) = self.migration() {
+            return Some(permit);
+        }
         let roster = &self.views.roster;
         let is_kraft = self.checker.is_kraft_in_charge();
         let controller = match self.controllers[..] {
@@ -96,6 +99,18 @@ impl<'a> Waivers<'a> {
                 self.degraded(needed, needed).or_else(|| brokers.find_map(|(_, it)| self.server(*it)))
             }
         }
+    }
+
+    /// Returns the reason, if any, why an unfinished migration may be stuck. Its controllers need all other servers.
+    fn migration(&self) -> Option<Permit> {
+        self.checker.migration.as_ref().filter(|it| it.needs_both_stores())?;
+        let roster = &self.views.roster;
+        let surviving = |is_wanted: fn(ProcessKind) -> bool| -> Vec<ProcessId> {
+            let processes = (0..).map(ProcessId).zip(&roster.config.processes);
+            processes.filter(|(id, it)| is_wanted(it.kind) && !roster.is_lost(*id)).map(|(id, _)| id).collect()
+        };
+        let others = surviving(|kind| matches!(kind, ProcessKind::Broker(_) | ProcessKind::ZooKeeper(_)));
+        self.degraded(&surviving(|kind| matches!(kind, ProcessKind::Controller(_))), &others)
     }
 
     /// Returns the reason, if any, why a server may not keep up with the metadata.

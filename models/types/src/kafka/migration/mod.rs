@@ -140,6 +140,7 @@ impl fmt::Display for DriverError {
 pub enum NodeMode {
     /// A ZooKeeper-mode broker that does not know the quorum.
     #[default]
+    #[serde(rename = "zookeeper")]
     ZooKeeper = 0,
     /// A ZooKeeper-mode broker or a controller with `zookeeper.metadata.migration.enable=true`.
     Migrating = 1,

@@ -35,7 +35,13 @@ impl Diagnosis<'_> {
         let migration = state.migration.as_ref()?;
         let Wait { id, partition, .. } = wait;
         if !migration.has_quorum {
-            let hazard = if state.is_kraft() { Hazard::NoController } else { migration.damage(id, partition.epoch)? };
+            let is_rejected =
+                || migration.is_version_ahead(id) && self.leading(wait).is_some_and(|it| it.is_changing_isr);
+            let hazard = match migration.damage(id, partition.epoch) {
+                _ if state.is_kraft() => Hazard::NoController,
+                Some(damage) => damage,
+                None => is_rejected().then_some(Hazard::VersionAhead { partition: id })?,
+            };
             return Some(Reason::Migration(hazard).into());
         }
         let is_pending = migration.kraft.get(&id).is_some_and(|(epoch, _)| *epoch > partition.epoch);
@@ -74,8 +80,26 @@ impl Diagnosis<'_> {
             }
             _ => None,
         };
-        let awaited = awaited.map(|node| Reason::Migration(Hazard::AwaitsNode { node }).by(state.faults.stopper(node)));
+        let fault = |node| {
+            state.faults.stopper(node).or(migration
+                .cut_off
+                .get(&node)
+                .copied()
+                .filter(|it| state.faults.is_active(*it)))
+        };
+        let awaited = awaited.map(|node| Reason::Migration(Hazard::AwaitsNode { node }).by(fault(node)));
         awaited.or_else(|| self.driver(controller))
+    }
+
+    /// Returns the nodes whose packets to a controller an active fault drops, while the copy has yet to begin.
+    pub(in crate::impact) fn cut_off_from_quorum(&self) -> Vec<(ProcessId, FaultId)> {
+        let state = self.state;
+        let is_waiting = state.migration.as_ref().is_some_and(|it| it.has_quorum && !it.is_kraft());
+        let Some(facts) = self.facts.filter(|_| is_waiting) else { return Vec::new() };
+        let controllers = || state.deployment.controllers().map(|(_, process)| process);
+        let fault = |node| controllers().find_map(|controller| facts.connection(node, controller).blocked?.by);
+        let cut_off = state.started_brokers().chain(controllers()).filter_map(|node| Some((node, fault(node)?)));
+        cut_off.filter(|(_, fault)| state.faults.is_active(*fault)).collect()
     }
 
     /// Returns whether a rollback has stopped a controller, or all of them, and no broker has taken over yet.
@@ -87,24 +111,24 @@ impl Diagnosis<'_> {
             || state.operations.running(&["roll-back-migration"]).is_some() && state.voters.iter().any(is_stopped)
     }
 
-    /// Explains the first violation of a run that has just ended, if a hazard of the migration led to it.
-    pub(in crate::impact) fn migration_violation(&self, invariant: Invariant) -> Option<Chain> {
+    /// Explains the first violation of a run that has just ended, if a hazard of the migration led to it. `violated`
+    /// has its invariant, followed by those that were violated at the same moment.
+    pub(in crate::impact) fn migration_violation(&self, violated: &[Invariant]) -> Option<Chain> {
         let state = self.state;
         let migration = state.migration.as_ref()?;
-        let hazard = match invariant {
-            Invariant::RollbackSafe => Hazard::RolledBackBehind { partition: None },
-            Invariant::MigrationDone | Invariant::DualWriteResumes => return self.stalled_migration(),
-            _ if invariant.name().starts_with("L-") => {
-                let (broker, _) = migration.rejected.filter(|(_, at)| state.now - *at <= RESTART_LOOP)?;
-                match (migration.mode(broker), migration.state) {
-                    (NodeMode::Migrating, _) if !migration.has_quorum => Hazard::FlagWithoutQuorum { broker },
-                    (NodeMode::Kraft, Some(MigrationState::PreMigration)) => Hazard::KraftBrokerBeforeCopy { broker },
-                    _ => return None,
-                }
-            }
-            _ => return None,
-        };
-        Some(Reason::Migration(hazard).into())
+        if violated.iter().any(|it| matches!(it, Invariant::RollbackSafe | Invariant::RollbackEpoch)) {
+            return Some(Reason::Migration(Hazard::RolledBackBehind { partition: None }).into());
+        }
+        violated.iter().find(|it| it.name().starts_with("L-"))?;
+        let rejected = migration.rejected.filter(|(_, at)| state.now - *at <= RESTART_LOOP);
+        let hazard = rejected.and_then(|(broker, _)| match (migration.mode(broker), migration.state) {
+            (NodeMode::Migrating, _) if !migration.has_quorum => Some(Hazard::FlagWithoutQuorum { broker }),
+            (NodeMode::Kraft, Some(MigrationState::PreMigration)) => Some(Hazard::KraftBrokerBeforeCopy { broker }),
+            _ => None,
+        });
+        let is_stalled = violated.iter().any(|it| matches!(it, Invariant::MigrationDone | Invariant::DualWriteResumes));
+        let stalled = || self.stalled_migration().filter(|_| is_stalled || !migration.has_quorum);
+        hazard.map(|hazard| Reason::Migration(hazard).into()).or_else(stalled)
     }
 
     fn driver(&self, controller: ProcessId) -> Option<Chain> {

@@ -164,7 +164,7 @@ fn state_blockers(subject: &Subject, analysis: &Analysis) -> Vec<Blocker> {
     }
     let assigned = subject.census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|it| &it.replicas);
     let missing: BTreeSet<_> = assigned.filter(|id| !analysis.layout.brokers.contains_key(id)).collect();
-    for broker in missing {
+    for broker in &missing {
         block(
             format!(
                 "partitions are assigned to broker {broker}, which is down or was not described, and the copy waits \
@@ -173,8 +173,9 @@ fn state_blockers(subject: &Subject, analysis: &Analysis) -> Vec<Blocker> {
             "Start that broker, or reassign its replicas",
         );
     }
-    for finding in analysis.findings.iter().filter(|it| it.problem.is_current() && it.problem != Problem::MissingBroker)
-    {
+    // The replicas of a missing broker are also out of sync.
+    let is_covered = |it| it == Problem::MissingBroker || it == Problem::UnderReplicated && !missing.is_empty();
+    for finding in analysis.findings.iter().filter(|it| it.problem.is_current() && !is_covered(it.problem)) {
         let fix = finding.fix.as_deref().unwrap_or("Restore these partitions before the first rolling restart");
         block(finding.text().trim_end_matches('.').to_owned(), fix.trim_end_matches('.'));
     }

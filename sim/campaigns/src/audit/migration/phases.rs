@@ -84,7 +84,12 @@ impl Phase {
     /// Returns a failure that begins in this phase.
     pub(super) fn with(self, failure: &Failure, goal: &Goal) -> Failure {
         let mut failure = failure.clone();
+        let failed = failure.failed_site();
         let scenario = &mut failure.scenario;
+        // The operator works from a site that survives.
+        let mut hosts = scenario.workload.producers.iter().map(|it| it.host);
+        let survivor = hosts.find(|host| Some(failure::site_of(scenario, *host)) != failed);
+        scenario.workload.admin = survivor.unwrap_or(scenario.workload.admin);
         let start_up = scenario.broker_restart_time().1;
         let (earlier, interrupted) = self.steps(scenario);
         let delay =

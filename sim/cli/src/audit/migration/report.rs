@@ -7,8 +7,10 @@ use faultline_campaigns::audit::migration::{Cell, Phase, Rehearsal};
 use faultline_report::page::Command;
 use faultline_report::page::audit::{self, Page, Part};
 use faultline_report::page::sheet::{self, Grid, Row, Tone};
-use faultline_report::report::answer::Status;
+use faultline_report::report::answer::{NamedCause, Status};
 use faultline_report::report::text::{members, next_step};
+use faultline_types::defect::Defect;
+use faultline_types::kafka::migration::is_migration_bug;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
 
@@ -22,7 +24,7 @@ const PHASES: &str = "before: ZooKeeper mode. joining: brokers restart with the 
                       controller leads them. mixed, KRaft brokers: half or all of them run in KRaft mode. after: \
                       finalised. rollback: from KRaft brokers back to ZooKeeper mode.";
 const CELLS: &str = "The longest write outage, including that of the steps before the failure. * misses the goal. \
-                     [N] is a violation, listed below.";
+                     [N] is a violation, listed below. (halts): the operator's step does not finish.";
 
 /// The audit of a migration.
 pub(super) struct Report {
@@ -48,9 +50,9 @@ impl Report {
         self.can_start() && !self.cells().any(misses)
     }
 
-    /// Returns the cells with a violation that no known bug explains.
+    /// Returns the cells with a violation that no known bug or hazard explains.
     pub(super) fn unexplained(&self) -> impl Iterator<Item = &Cell> {
-        self.violated().filter(|cell| cell.outcome.causes.iter().all(|it| it.id != CauseId::KnownDefect.word()))
+        self.violated().filter(|cell| cell.outcome.causes.iter().any(|it| it.id == CauseId::Violation.word()))
     }
 
     fn cells(&self) -> impl Iterator<Item = &Cell> {
@@ -76,24 +78,72 @@ impl Report {
             return ("BLOCKED", format!("{}{more}", first.problem));
         }
         if let Some(cell) = self.matrix[0].iter().find(|cell| misses(cell)) {
-            return ("GOAL MISSED", format!("even without a failure ({}): {}", cell.phase.name(), effect(cell)));
+            return ("GOAL MISSED", format!("even when nothing fails ({}): {}", cell.phase.name(), self.effect(cell)));
         }
         if let Some(cell) = self.unexplained().next() {
             return ("FAIL", format!("{}: {}", place(cell), cell.outcome.headline));
         }
         let hazards = match self.violated().count() {
             0 => String::new(),
-            count => format!("; known bugs of Kafka strike in {}", many(count as u64, "case")),
+            count => format!("; known bugs or hazards violate an invariant in {}", many(count as u64, "case")),
         };
-        let completes = "the migration and its rollback complete without a failure";
+        let completes = "the migration and its rollback succeed when nothing fails";
         match self.missed_rows().next() {
-            Some(row) => ("GOAL MISSED", format!("{completes}, but not with {}{hazards}", missed(row))),
-            None => ("GOAL MET", format!("in every phase, and {completes}{hazards}")),
+            Some(row) => (
+                "GOAL MISSED",
+                format!("by {}; {completes}{hazards}", missed(&Vec::from_iter(row.iter().filter(|it| misses(it))))),
+            ),
+            None => ("GOAL MET", format!("in every phase; {completes}{hazards}")),
         }
     }
 
     fn missed_rows(&self) -> impl Iterator<Item = &Vec<Cell>> {
         self.matrix.iter().filter(|row| row.iter().any(misses))
+    }
+
+    /// Groups the cells of a row that miss the goal by the kind of their cause.
+    fn alike<'a>(row: &'a [Cell]) -> Vec<Vec<&'a Cell>> {
+        let key = |cell: &'a Cell| match cell.outcome.status {
+            Status::Fail => hazard(cell),
+            _ => main_cause(cell).map(|it| it.id.as_str()),
+        };
+        let mut groups: Vec<Vec<&Cell>> = Vec::new();
+        for cell in row.iter().filter(|cell| misses(cell)) {
+            match groups.iter_mut().find(|group| key(group[0]) == key(cell)) {
+                Some(group) => group.push(cell),
+                None => groups.push(vec![cell]),
+            }
+        }
+        groups
+    }
+
+    /// Returns the limit of the goal that a cell's runs exceed, if any.
+    fn excess(&self, cell: &Cell) -> Option<String> {
+        let (goal, outcome) = (&self.cluster.goal, &cell.outcome);
+        Some(match outcome.write_outage_ns {
+            _ if outcome.status == Status::Fail => outcome.headline.clone(),
+            _ if outcome.lost_records > goal.max_lost => {
+                format!("{} lost", many(outcome.lost_records, "acknowledged record"))
+            }
+            None => "writes do not resume".to_owned(),
+            _ if outcome.covered_outage_ns > goal.max_outage => {
+                format!("writes stop for {} (limit: {})", about(outcome.covered_outage_ns), about(goal.max_outage))
+            }
+            _ if outcome.recovery_ns.is_none() => "the cluster does not recover".to_owned(),
+            _ => cell.failed_step.clone().filter(|_| outcome.failure == self.matrix[0][0].outcome.failure)?,
+        })
+    }
+
+    fn effect(&self, cell: &Cell) -> String {
+        self.excess(cell)
+            .unwrap_or_else(|| "the analysis of all partitions finds a risk that these runs did not hit".to_owned())
+    }
+
+    fn cause(&self, cell: &Cell) -> Option<String> {
+        match self.excess(cell) {
+            Some(_) => main_cause(cell).map(|it| it.text.clone()),
+            None => self.cluster.analysis.misses().next().map(|it| it.text()),
+        }
     }
 
     /// Returns the rows below the verdict.
@@ -102,12 +152,18 @@ impl Report {
         let mut rows: Rows = blockers
             .flat_map(|it| [("Blocker", vec![format!("{}.", it.problem)]), ("Fix", vec![format!("{}.", it.fix)])])
             .collect();
-        for row in self.missed_rows() {
-            let cell = row.iter().find(|cell| misses(cell)).unwrap_or(&row[0]);
-            rows.push(("Missed", vec![format!("{}: {}", missed(row), effect(cell))]));
-            let analysed = self.cluster.analysis.misses().next().filter(|_| cell.outcome.causes.is_empty());
-            let causes = cell.outcome.causes.first().map(|it| it.text.clone()).or(analysed.map(|it| it.text()));
-            rows.push(("Cause", Vec::from_iter(causes)));
+        for cells in self.missed_rows().flat_map(|row| Self::alike(row)) {
+            rows.push(("Missed", vec![format!("{}: {}", missed(&cells), self.effect(cells[0]))]));
+            rows.push(("Cause", Vec::from_iter(self.cause(cells[0]))));
+        }
+        let is_general = |cell: &Cell| {
+            let names = |bug: &Defect| hazard(cell).is_some_and(|text| text.contains(bug.word()));
+            Defect::ALL.iter().any(|bug| !is_migration_bug(*bug) && names(bug))
+        };
+        if self.violated().any(is_general) {
+            let text =
+                "A bug below is not one of the migration. It can also strike in the other phases, with other seeds.";
+            rows.push(("Note", vec![text.to_owned()]));
         }
         if self.missed_rows().any(|row| misses(&row[0])) {
             let text =
@@ -156,6 +212,7 @@ impl Report {
             let is_violated = outcome.status == Status::Fail;
             let number = hazards.iter().position(|it| is_violated && hazard(it) == hazard(cell));
             text.extend(number.map(|index| format!(" [{}]", index + 1)));
+            text.extend(cell.failed_step.as_ref().filter(|_| !is_violated).map(|_| " (halts)"));
             text.extend(misses(cell).then_some(" *"));
             let is_harmed = outcome.lost_records > 0 || outcome.recovery_ns.is_none();
             let tone = match outcome.status {
@@ -196,7 +253,7 @@ impl Report {
     }
 
     fn commands(&self) -> Vec<Command> {
-        let first_misses = self.missed_rows().filter_map(|row| row.iter().find(|cell| misses(cell)));
+        let first_misses = self.missed_rows().flat_map(|row| Self::alike(row)).map(|cells| cells[0]);
         let clean = self.matrix[0].iter().filter(|cell| cell.phase == Phase::After);
         let mut commands: Vec<Command> = Vec::new();
         for cell in first_misses.chain(self.hazards()).chain(clean) {
@@ -213,7 +270,8 @@ impl Report {
         let (badge, headline) = self.verdict();
         let mut out = format!("{badge}  {headline}\n{}", text::rows(self.opening()));
         out.extend(self.sections().into_iter().map(text::section));
-        out += &text::rows(vec![("Input", self.remarks.clone())]);
+        let input = Section::List("Input".to_owned(), vec![("Remarks", self.remarks.clone())]);
+        out.extend((!self.remarks.is_empty()).then(|| text::section(input)));
         out += "\nWhat next\n";
         out.extend(self.commands().iter().map(|command| next_step(command.what, &command.text)));
         out
@@ -274,13 +332,15 @@ fn place(cell: &Cell) -> String {
     format!("{} (phase: {})", cell.outcome.failure, cell.phase.name())
 }
 
-/// Names a failure and the phases in which it misses the goal.
-fn missed(row: &[Cell]) -> String {
-    let phases: Vec<&str> = row.iter().filter(|cell| misses(cell)).map(|cell| cell.phase.name()).collect();
-    let phases = if phases.len() == row.len() { "every phase".to_owned() } else { phases.join(", ") };
-    format!("{} ({phases})", row[0].outcome.failure)
+/// Names a failure and the phases of some of its cells.
+fn missed(cells: &[&Cell]) -> String {
+    let phases: Vec<&str> = cells.iter().map(|cell| cell.phase.name()).collect();
+    let phases = if phases.len() == Phase::ALL.len() { "every phase".to_owned() } else { phases.join(", ") };
+    format!("{} ({phases})", cells[0].outcome.failure)
 }
 
-fn effect(cell: &Cell) -> &str {
-    cell.failed_step.as_deref().filter(|_| cell.outcome.status == Status::Pass).unwrap_or(&cell.outcome.headline)
+/// Returns the cause of a cell's harm to clients, or else that of a failed step.
+fn main_cause(cell: &Cell) -> Option<&NamedCause> {
+    let causes = &cell.outcome.causes;
+    causes.iter().find(|it| it.id != CauseId::StepFailed.word()).or(causes.first())
 }

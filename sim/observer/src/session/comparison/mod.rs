@@ -26,7 +26,7 @@ pub(super) async fn brokers(cluster: &Cluster, found: &mut Comparison) -> Result
     for (index, (id, process)) in cluster.deployment.brokers().enumerate() {
         let name = cluster.deployment.name(process);
         let (mut connection, configs) = read(id, async || cluster.connect(id).await).await?;
-        if connection.uses_zookeeper() != !kafka.is_kraft() {
+        if connection.uses_zookeeper() == kafka.is_kraft() {
             let (simulated, real) = if kafka.is_kraft() { ("KRaft", "ZooKeeper") } else { ("ZooKeeper", "KRaft") };
             found.differs(name, "the mode", simulated, real);
             continue;

@@ -114,6 +114,9 @@ impl Plan<'_> {
             return;
         }
         if self.nodes.has_quorum {
+            if is_copied && !self.step.makes(Mistake::NoIsrCheck) {
+                self.actions.push(Action::Await { until: Condition::NoUnderReplicated, live: None, timeout });
+            }
             if is_copied {
                 self.check_dual_write();
             }

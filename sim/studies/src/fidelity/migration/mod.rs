@@ -36,6 +36,7 @@ const SCHEDULES: &[(&str, &str)] = &[
     ("rollback", include_str!("rollback.yaml")),
     ("rollback-raft-epoch-ahead", include_str!("rollback-raft-epoch-ahead.yaml")),
     ("rollback-zk-behind", include_str!("rollback-zk-behind.yaml")),
+    ("rollback-version-behind", include_str!("rollback-version-behind.yaml")),
     ("migrate-again-stale", include_str!("migrate-again-stale.yaml")),
 ];
 

@@ -154,16 +154,16 @@ impl Driver {
         }
         match self.state {
             DriverState::Uninitialized | DriverState::Inactive => {}
+            DriverState::KraftControllerToBrokerComm | DriverState::DualWrite
+                if leadership != self.leadership || self.is_behind_zookeeper() => {}
             DriverState::KraftControllerToBrokerComm | DriverState::DualWrite => {
-                if leadership == self.leadership && !self.is_behind_zookeeper() {
-                    let writes = self.writer().delta(&delta);
-                    self.steps.extend(writes.into_iter().map(Step::Write));
-                    self.steps.extend([
-                        Step::Advance(self.position.1 as u64, self.position.0),
-                        Step::StoreProgress { is_forced: false },
-                        Step::Propagate(Box::new(delta)),
-                    ]);
-                }
+                let writes = self.writer().delta(&delta);
+                self.steps.extend(writes.into_iter().map(Step::Write));
+                self.steps.extend([
+                    Step::Advance(self.position.1 as u64, self.position.0),
+                    Step::StoreProgress { is_forced: false },
+                    Step::Propagate(Box::new(delta)),
+                ]);
             }
             _ if delta.changes_cluster => self.queue.push_back(Event::Poll),
             _ => {}
@@ -182,7 +182,7 @@ impl Driver {
                 self.poll.take().into_iter().for_each(|timer| ctx.cancel(timer));
                 self.queue.retain(|event| !matches!(event, Event::Poll));
             }
-            DriverState::Inactive if self.leads() && !self.defects.has(unhandled) => {
+            DriverState::Inactive if self.leads() && !self.defects.has(Defect::DriverDropsElection) => {
                 self.queue.push_front(Event::Leader(self.leadership));
             }
             DriverState::SyncKraftToZk | DriverState::KraftControllerToBrokerComm | DriverState::DualWrite

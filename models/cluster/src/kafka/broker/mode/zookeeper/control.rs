@@ -34,7 +34,12 @@ impl ZooKeeperMode {
         let kind = ControlRequestKind::LeaderAndIsr;
         let response =
             match self.fence(ctx, parts, ControlHeader { request: kind, controller, controller_epoch, broker_epoch }) {
-                Ok(()) => parts.change_roles(ctx, request),
+                Ok(()) => {
+                    if self.migrating.is_some() && !parts.spec.defects.has(Defect::ZnodeVersionAhead) {
+                        parts.replicas.adopt_partition_epochs(ctx, &parts.cache, &request.partitions);
+                    }
+                    parts.change_roles(ctx, request)
+                }
                 Err(error) => Response::LeaderAndIsr { error, partitions: Vec::new() },
             };
         parts.replicas.answers().send(ctx, origin, response);

@@ -131,7 +131,11 @@ impl ZooKeeperMode {
             }
         };
         let accepted = self.migrating.as_mut().ok_or(ErrorCode::UnknownServerError).and_then(|migrating| {
-            fence(ctx, parts, header, migrating.quorum.lifecycle.broker_epoch()).map(|()| migrating)
+            let lifecycle = &migrating.quorum.lifecycle;
+            if !lifecycle.is_registered() && !parts.spec.defects.has(Defect::UnregisteredAcceptsStale) {
+                return Err(ErrorCode::StaleBrokerEpoch);
+            }
+            fence(ctx, parts, header, lifecycle.broker_epoch()).map(|()| migrating)
         });
         let response = match (request, accepted) {
             (KraftControl::LeaderAndIsr { request, is_full }, Ok(_)) => change_roles(ctx, parts, request, *is_full),

@@ -1,0 +1,77 @@
+//! The migration from ZooKeeper to KRaft and its rollback.
+
+use models::observation::Observation;
+use scenarios::Scenario;
+
+use crate::{failures, parse, run, watch};
+
+/// Returns a small cluster of this version with a schedule.
+fn cluster(version: &str, schedule: &str) -> Scenario {
+    let kafka = format!("{{version: {version}, defects: []}}");
+    parse(&format!(
+        "base: migration-reply-lost\ncluster: {{kafka: {kafka}}}\nschedule: {schedule}\nexpect: {{failed_steps: 0}}"
+    ))
+}
+
+/// Runs a schedule that must pass, and returns the modes in which nodes were restarted.
+fn restarts(version: &str, schedule: &str) -> Vec<String> {
+    let mut modes = Vec::new();
+    let finished = watch(&cluster(version, schedule), 1, |seen| {
+        if let Observation::Migration { event } = &seen.what {
+            modes.extend(serde_json::json!(event)["mode"].as_str().map(str::to_owned));
+        }
+    });
+    assert_eq!(failures(&finished), [""; 0], "{version}: {schedule}");
+    modes
+}
+
+fn first_violation(version: &str, schedule: &str) -> Option<String> {
+    run(&cluster(version, schedule), 1).outcome.violation.map(|violation| violation.law)
+}
+
+#[test]
+fn a_clean_migration_passes_on_every_release_that_can_migrate() {
+    for version in ["3.6.2", "3.7.2", "3.8.1", "3.9.2", "fixed"] {
+        let modes = restarts(version, "{steps: [{step: migrate}]}");
+        assert_eq!(modes, [["migrating"; 6], ["kraft"; 6]].concat(), "{version}");
+    }
+}
+
+#[test]
+fn a_correct_rollback_passes_from_every_phase_and_allows_another_migration() {
+    for (phase, prepared) in [("quorum", 0), ("dual-write, nodes: [2]", 1), ("dual-write", 3), ("kraft-brokers", 3)] {
+        let steps = format!("{{step: migrate, to: {phase}}}, {{step: roll-back-migration}}, {{step: migrate}}");
+        let modes = restarts("3.9.1", &format!("{{steps: [{steps}]}}"));
+        assert_eq!(modes.iter().filter(|mode| *mode == "zookeeper").count(), prepared, "{phase}");
+        assert_eq!(modes.last().map(String::as_str), Some("kraft"), "{phase}");
+    }
+}
+
+#[test]
+fn a_rollback_while_zookeeper_is_behind_is_unsafe_only_without_the_checks() {
+    let schedule = |mistakes| {
+        format!(
+            "{{steps: [{{step: migrate, to: kraft-brokers}}, {{at: 40s, step: roll-back-migration, mistakes: [{mistakes}]}}], \
+             faults: [{{at: 20s, for: 39s, fault: cut, between: [[kraft11, kraft12, kraft13], zk1]}}, \
+             {{at: 22s, for: 18s, fault: kill, process: leader-of orders-0}}]}}"
+        )
+    };
+    assert_eq!(
+        first_violation("fixed", &schedule("no-dual-write-check, no-isr-check")).as_deref(),
+        Some("O-ROLLBACK-SAFE")
+    );
+    assert_eq!(first_violation("fixed", &schedule("")), None);
+}
+
+#[test]
+fn a_finalised_cluster_does_not_need_zookeeper() {
+    restarts("3.9.1", "{steps: [{step: migrate}], faults: [{at: 40s, for: forever, fault: kill, process: zk1}]}");
+}
+
+#[test]
+fn a_broker_that_can_never_reach_the_quorum_fails_the_step_and_no_invariant() {
+    let cut = "{at: 0s, for: forever, fault: cut, between: [kafka3, [kraft11, kraft12, kraft13]], ports: [9093]}";
+    let finished = run(&cluster("3.9.1", &format!("{{steps: [{{step: migrate, timeout: 30s}}], faults: [{cut}]}}")), 1);
+    let failures = failures(&finished);
+    assert!(matches!(&failures[..], [only] if only.contains("failed_steps")), "{failures:?}");
+}
