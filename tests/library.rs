@@ -176,6 +176,9 @@ fn every_invariant_is_exercised_by_the_library() {
         ("stray-blocks-new-topic", 0..1),
         ("compacted-topics", 0..1),
         ("offsets-expire-on-load", 0..1),
+        ("migration-reply-lost", 0..1),
+        ("finalized-too-early", 0..1),
+        ("znode-version-ahead", 0..1),
     ];
     for (name, seeds) in shown {
         let scenario = scenario(name);

@@ -14,4 +14,4 @@ schedule:
   faults:
     - {at: 12s, fault: restart, process: controller, grace: 5s}
 
-demonstrates: {law: L-MIGRATION-DONE, within: 1}
+demonstrates: {law: L-MIGRATION-DONE, within: 3}

@@ -7,6 +7,7 @@ mod groups;
 pub(super) mod history;
 mod liveness;
 mod metadata;
+mod migration;
 mod mirrors;
 mod operations;
 mod preconditions;
@@ -406,6 +407,7 @@ fn each_safety_invariant_fails_only_on_its_own_violation() {
         REPORTED,
         groups::LIVENESS,
         mirrors::PLANTED,
+        migration::PLANTED,
         &operations::planted(),
         &transactions::planted(),
     ]

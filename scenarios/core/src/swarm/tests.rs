@@ -193,14 +193,14 @@ fn an_unknown_profile_gets_a_suggestion() {
     assert_eq!(
         error,
         "there is no profile `disc`; did you mean `disk`? Valid: wan, disk, clock, flap, everything, operations, \
-         applications"
+         applications, migration"
     );
 }
 
 #[test]
 fn schedules_with_operations_can_be_written_as_files_and_use_every_kind_of_step() {
     let mut words = std::collections::BTreeSet::new();
-    for name in ["stretch-cluster", "kraft-stretch-cluster"] {
+    for name in ["stretch-cluster", "kraft-stretch-cluster", "zookeeper-to-kraft"] {
         let base = crate::library::find(name).unwrap().scenario().unwrap();
         let swarm = Swarm { base, profile: Profile::Operations, configuration: Configuration::Varied };
         for case in (0..200).map(|seed| swarm.case(seed * 5)) {

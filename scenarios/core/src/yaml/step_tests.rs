@@ -31,13 +31,17 @@ const STEPS: &[&str] = &[
     "step: rolling-upgrade, version: 4.1.1, nodes: 1, options: {num.partitions: 2}, until: no-offline, timeout: 9s, \
      grace: 5s",
     "step: finalize-upgrade, version: '4.0', timeout: 10s",
+    "step: migrate, to: dual-write, nodes: [2, 1], mistakes: [no-isr-check], timeout: 9s, grace: 5s",
+    "step: roll-back-migration, to: dual-write, nodes: 1, mistakes: [keep-migration-znode], timeout: 9s, grace: 5s",
     "step: wait, until: no-reassignments, timeout: 10s",
     "step: reassign, topic: orders, replicas: [1], additional: true",
     "step: reassign, topic: orders, replicas: [1], admin_api: true",
 ];
 
 fn file(steps: &[&str]) -> String {
-    format!("{CLUSTER}schedule:\n  steps: [{{{}}}]\n", steps.join("}, {"))
+    let migrates = steps.iter().any(|step| step.starts_with("step: migrate,") || step.contains("roll-back-migration"));
+    let cluster = if migrates { "base: migration-reply-lost\n" } else { CLUSTER };
+    format!("{cluster}schedule:\n  steps: [{{{}}}]\n", steps.join("}, {"))
 }
 
 pub(crate) fn with_steps(steps: &[&str]) -> Scenario {
@@ -85,7 +89,7 @@ fn a_wrong_step_is_one_error_that_lists_the_valid_values() {
     for (step, expected) in [
         ("step: reasign", "did you mean `reassign`?"),
         ("step: kill, process: broker1", "`kill` is a fault"),
-        ("step: migrate-to-kraft", "migration from ZooKeeper to KRaft is not modelled"),
+        ("step: migrate-to-kraft", "finalize-upgrade, migrate, roll-back-migration"),
         ("step: set-config", "nothing to change"),
         ("step: set-config, topic: orders, broker: 1, unset: x", "`topic` or `broker`, not both"),
         ("step: set-config, topic: order, unset: retention.ms", "did you mean `orders`?"),

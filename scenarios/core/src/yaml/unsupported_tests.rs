@@ -30,7 +30,7 @@ fn unsupported_features_are_not_reported_as_typing_errors() {
         ("schedule: {faults: [{at: 1s, fault: move-replica}]}".to_owned(), "write `step: reassign`"),
         ("schedule: {faults: [{at: 1s, fault: compact}]}".to_owned(), "`cleanup.policy: compact`"),
         ("schedule: {faults: [{at: 1s, fault: downgrade}]}".to_owned(), "write `step: rolling-upgrade`"),
-        ("schedule: {faults: [{at: 1s, fault: migrate}]}".to_owned(), "from ZooKeeper to KRaft is not modelled"),
+        ("schedule: {faults: [{at: 1s, fault: migrate}]}".to_owned(), "write `step: migrate`"),
         ("cluster: {kafka: {options: {leader.replication.throttled.rate: 1}}}".to_owned(), "a `set-config` step"),
         ("schedule: {faults: [{at: 1s, fault: upgrade-kraft}]}".to_owned(), "did you mean `upgrade-kraft-version`?"),
     ] {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::{Cause, CauseId, Impact, STALL, Symptom};
+use faultline_scenario::operation::migration::MigrationStep;
 use faultline_types::time::{Instant, Span};
 
 use super::answer::{Answer, Effect, MAX_PASSING_OUTAGE, Status, is_silent_stall};
@@ -36,8 +37,13 @@ pub(super) fn select(mut all: Vec<Cause>, effects: &[Effect], impact: &Impact) -
     let mut named = BTreeSet::new();
     // Writers, readers and losses have chains of their own, even where one condition is behind all.
     let blocks_writer = |it: &Cause| it.explains == Symptom::WriteOutage && !impact.transactions.waits.is_empty();
-    let own_chain =
-        |it: &Cause| matches!(it.explains, Symptom::ConsumerDelay | Symptom::LostRecords).then_some(it.explains);
+    // The hazards of a migration share their ids with other conditions.
+    let migrates = impact.steps.iter().any(|step| &*step.kind == MigrationStep::MIGRATE);
+    let own_chain = |it: &Cause| match it.explains {
+        Symptom::ConsumerDelay | Symptom::LostRecords => Some(it.explains),
+        Symptom::Violation if migrates => Some(it.explains),
+        _ => None,
+    };
     let mut is_new = |it: &Cause| named.insert((it.cluster, it.id, blocks_writer(it), own_chain(it)));
     // Each failed step has a cause of its own.
     main.retain(|cause| is_new(cause) || cause.id == CauseId::StepFailed);
