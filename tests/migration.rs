@@ -1,6 +1,7 @@
 //! The migration from ZooKeeper to KRaft and its rollback.
 
 use models::observation::Observation;
+use models::time::Span;
 use scenarios::Scenario;
 
 use crate::{failures, parse, run, watch};
@@ -61,6 +62,21 @@ fn a_rollback_while_zookeeper_is_behind_is_unsafe_only_without_the_checks() {
         Some("O-ROLLBACK-SAFE")
     );
     assert_eq!(first_violation("fixed", &schedule("")), None);
+}
+
+#[test]
+fn a_zookeeper_mode_leader_does_not_wait_for_a_kraft_mode_follower_that_shuts_down() {
+    let steps = "{step: migrate, to: kraft-brokers}, {step: roll-back-migration, to: dual-write}";
+    let mut scenario = cluster("3.9.1", &format!("{{steps: [{steps}]}}"));
+    scenario.workload.records_per_second = 50;
+    scenario.broker_start_up = Some((Span::from_secs(20), Span::from_secs(20)));
+    let mut slowest = Span::ZERO;
+    watch(&scenario, 1, |seen| {
+        if let Observation::SendOk { latency, .. } = seen.what {
+            slowest = slowest.max(latency);
+        }
+    });
+    assert!(slowest < Span::from_secs(5), "{slowest}");
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn an_old_version_or_protocol_blocks_the_migration() {
     ] {
         let printed = sim(&format!("{AUDIT} --survive rolling-restart {change}"), 1);
         assert!(printed.starts_with("BLOCKED"), "{printed}");
-        assert_contains(&printed, &[problem, "after an upgrade that removes the blockers"]);
+        assert_contains(&printed, &[problem, "after an upgrade to 3.9.2"]);
     }
 }
 
@@ -87,6 +87,7 @@ fn a_rollback_that_loses_records_names_the_hazard() {
     write(dir.path(), "rig.yaml", sim("fidelity --case rollback-zk-behind --rig 0", 0));
     let printed = assert_exit(&sim_line(dir.path(), "run rig.yaml --seed 1"), 1);
     assert_contains(&printed, &["DATA LOSS: O-ROLLBACK-SAFE", "so the new controller started from outdated metadata"]);
+    assert_contains(&printed, &["fewer than min.insync.replicas=2, and no replica could rejoin it"]);
     // The KRaft controller led when broker 1 was killed, and the ensemble never lost its quorum.
     for false_cause in ["cause unknown", "ZooKeeper voters", "zookeeper.session.timeout.ms"] {
         assert!(!printed.contains(false_cause), "{printed}");

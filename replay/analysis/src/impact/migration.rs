@@ -12,6 +12,7 @@ use faultline_types::zk::protocol::TxnBody;
 use super::CauseId;
 use super::state::State;
 use crate::timeline::committed::CommittedLog;
+use crate::timeline::many;
 
 /// The reason with which a broker exits after `initial.broker.registration.timeout.ms`.
 const NOT_REGISTERED: &str = "unable to register with the controller quorum";
@@ -26,6 +27,8 @@ pub(super) struct Migration {
     log: CommittedLog,
     /// The leader epoch and partition epoch of each partition in the metadata log. They outlast a rollback.
     pub(super) kraft: ChunkedMap<TopicPartition, (i32, i32)>,
+    /// The same at the moment of finalisation.
+    pub(super) finalized: ChunkedMap<TopicPartition, (i32, i32)>,
     zookeeper: ChunkedMap<TopicPartition, Znode>,
     last_zxid: u64,
     controller_epoch: i32,
@@ -66,7 +69,7 @@ impl Migration {
     pub(super) fn observe(&mut self, seen: &Observed) {
         for record in self.log.observe(seen) {
             match record {
-                Record::Migration(state) => self.state = Some(*state),
+                Record::Migration(state) => (self.state, self.finalized) = (Some(*state), self.kraft.clone()),
                 Record::ZkBroker(broker) => self.registered.push(*broker),
                 Record::RemoveTopic(topic) => self.kraft.retain(|id, _| id.topic != *topic),
                 _ => self
@@ -195,6 +198,12 @@ pub(super) enum Hazard {
     ChangeDropped {
         controller: ProcessId,
     },
+    /// The ISR is too small, and `why` keeps a ZooKeeper-mode replica from rejoining it.
+    BelowMinIsr {
+        in_sync: usize,
+        min_isr: usize,
+        why: Box<Hazard>,
+    },
     /// The copy waits for a broker or controller to register.
     AwaitsNode {
         node: ProcessId,
@@ -238,6 +247,7 @@ impl Hazard {
             Self::AwaitsNode { .. } | Self::FlagWithoutQuorum { .. } | Self::KraftBrokerBeforeCopy { .. } => {
                 CauseId::NoReplica
             }
+            Self::BelowMinIsr { why, .. } => why.id(),
             Self::NoController => CauseId::Election,
             Self::RolledBackBehind { .. } => CauseId::IncompleteLeader,
             Self::DriverStuck { .. }
@@ -272,6 +282,11 @@ impl Hazard {
                 "{} dropped a metadata change when its ZooKeeper session expired, and never sent it to the ZooKeeper-mode \
                  brokers.",
                 state.name(*controller)
+            ),
+            Self::BelowMinIsr { in_sync, min_isr, why } => format!(
+                "The ISR had {}, fewer than min.insync.replicas={min_isr}, and no replica could rejoin it. {}",
+                many(*in_sync as u64, "member"),
+                why.text(state)
             ),
             Self::AwaitsNode { node } => format!(
                 "The copy starts only when every controller and every assigned broker has registered with the quorum, and {} \
@@ -342,7 +357,8 @@ impl Hazard {
             Self::KraftBrokerBeforeCopy { .. } => {
                 "Restart that broker in ZooKeeper mode with the flag, and wait until the offset in /migration advances."
             }
-            Self::NoController => "Delete /controller as soon as the controllers have stopped.",
+            Self::BelowMinIsr { why, .. } => why.fix(),
+            Self::NoController => "Stop all controllers at once, and have the deletion of /controller ready.",
             Self::RaftEpoch { .. } => "Set /controller_epoch to at least the last Raft epoch, and delete /controller.",
             Self::VersionBehind { .. } => "Restart the partition's brokers, without waiting for them to be in sync.",
             Self::VersionAhead { .. } => "Restart the partition's leader, without waiting for a full ISR.",

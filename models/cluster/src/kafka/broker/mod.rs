@@ -138,6 +138,8 @@ pub struct Broker {
     migration: Option<Arc<RaftSpec>>,
     /// The mode that the broker last started in, or would start in unless an operator changes it.
     node_mode: NodeMode,
+    /// Whether a migration has ever changed that mode.
+    has_migrated: bool,
 }
 
 /// Sets `zookeeper.metadata.migration.enable` and the quorum for a ZooKeeper-mode broker, or removes them. Like
@@ -186,6 +188,7 @@ impl Broker {
                 (None, Some(_)) => NodeMode::Migrating,
                 (None, None) => NodeMode::ZooKeeper,
             },
+            has_migrated: false,
             migration,
             groups: match rules.filter(|rules| rules.coordinator_runtime) {
                 Some(rules) => groups.with_runtime(rules, spec.thread_delay),
@@ -236,6 +239,7 @@ impl Broker {
                 ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&self.parts.spec.config) });
             }
             if self.node_mode != before {
+                self.has_migrated = true;
                 ctx.observe(Observation::Migration { event: MigrationEvent::Restarted { mode: self.node_mode } });
             }
         }
@@ -268,9 +272,14 @@ impl Broker {
 
     /// Handles SIGTERM. A second signal has no effect.
     fn terminate(&mut self, ctx: &mut Ctx<'_>) {
-        let Self { parts, mode, .. } = self;
+        let Self { parts, mode, has_migrated, .. } = self;
         match parts.phase {
             Phase::Running => {
+                // `ReplicaManager.isInControlledShutdown`. It matters only to ZooKeeper-mode leaders, which cannot tell
+                // that a follower is shutting down.
+                if *has_migrated && parts.spec.quorum.is_some() {
+                    parts.replicas.stop_adding_fetchers();
+                }
                 if parts.begin_shutdown(ctx) {
                     mode.leave(ctx, parts);
                 }
@@ -514,11 +523,11 @@ impl Process for Broker {
 
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         let fresh = Self::with_migration(self.parts.spec.clone(), self.migration.clone());
-        let Self { parts: old, mode, installed, node_mode, .. } = std::mem::replace(self, fresh);
+        let Self { parts: old, mode, installed, node_mode, has_migrated, .. } = std::mem::replace(self, fresh);
         if installed.is_some() {
             self.node_mode = node_mode;
         }
-        self.installed = installed;
+        (self.installed, self.has_migrated) = (installed, has_migrated);
         if loss != Loss::Disk {
             self.parts.meta = old.meta;
         }

@@ -22,6 +22,12 @@ impl Diagnosis<'_> {
         let is_impossible = matches!(chain.reason, Reason::NoReplica { .. } | Reason::ClientIsolated { .. });
         match self.uninformed(wait).filter(|_| !is_impossible) {
             Some(mut uninformed) => {
+                if let (Reason::IsrTooSmall { in_sync, min_isr }, Reason::Migration(why)) =
+                    (chain.reason, &uninformed.reason)
+                {
+                    let why = Box::new(why.clone());
+                    uninformed.reason = Reason::Migration(Hazard::BelowMinIsr { in_sync, min_isr: min_isr.value, why });
+                }
                 uninformed.faults.extend(chain.faults);
                 uninformed
             }
@@ -44,13 +50,22 @@ impl Diagnosis<'_> {
             };
             return Some(Reason::Migration(hazard).into());
         }
-        let is_pending = migration.kraft.get(&id).is_some_and(|(epoch, _)| *epoch > partition.epoch);
+        let epochs = migration.kraft.get(&id);
+        let is_finalized = migration.state == Some(MigrationState::PostMigration);
+        let is_pending = epochs.is_some_and(|(epoch, _)| *epoch > partition.epoch)
+            || is_finalized && epochs != migration.finalized.get(&id);
+        let is_behind = |broker| match self.facts.map(|facts| facts.replica(broker, id)) {
+            Some(Replica::Idle) => true,
+            Some(Replica::Follower { epoch, .. }) => epoch < partition.epoch,
+            _ => false,
+        };
         let is_waiting = |broker: &ProcessId| {
-            let is_idle = || self.facts.is_some_and(|facts| matches!(facts.replica(*broker, id), Replica::Idle));
-            migration.mode(*broker) == NodeMode::Migrating && state.is_running(*broker) && (is_pending || is_idle())
+            migration.mode(*broker) == NodeMode::Migrating
+                && state.is_running(*broker)
+                && (is_pending || is_behind(*broker))
         };
         let broker = partition.replicas.iter().copied().find(is_waiting).filter(|_| state.is_kraft())?;
-        if migration.state == Some(MigrationState::PostMigration) {
+        if is_finalized {
             return Some(Reason::Migration(Hazard::FinalizedEarly { broker }).into());
         }
         self.driver(state.controller?)

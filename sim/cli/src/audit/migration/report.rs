@@ -1,7 +1,10 @@
 //! Renders the audit of a migration as text, JSON Lines and an HTML page.
 
+use std::collections::BTreeSet;
+
 use faultline_analysis::impact::CauseId;
 use faultline_analysis::timeline::{about, grouped, many};
+use faultline_campaigns::audit::analysis::Problem;
 use faultline_campaigns::audit::layout::voters;
 use faultline_campaigns::audit::migration::{Cell, Phase, Rehearsal};
 use faultline_report::page::Command;
@@ -10,7 +13,7 @@ use faultline_report::page::sheet::{self, Grid, Row, Tone};
 use faultline_report::report::answer::{NamedCause, Status};
 use faultline_report::report::text::{members, next_step};
 use faultline_types::defect::Defect;
-use faultline_types::kafka::migration::is_migration_bug;
+use faultline_types::kafka::migration::{NEWEST_VERSION, is_migration_bug};
 use faultline_types::time::Span;
 use serde_json::{Value, json};
 
@@ -23,7 +26,7 @@ use crate::repeat;
 const PHASES: &str = "before: ZooKeeper mode. joining: brokers restart with the migration flag. dual write: a KRaft \
                       controller leads them. mixed, KRaft brokers: half or all of them run in KRaft mode. after: \
                       finalised. rollback: from KRaft brokers back to ZooKeeper mode.";
-const CELLS: &str = "The longest write outage, including that of the steps before the failure. * misses the goal. \
+const CELLS: &str = "The longest write outage in the run, which has a burst of writes at each fault and step. * misses the goal. \
                      [N] is a violation, listed below. (halts): the operator's step does not finish.";
 
 /// The audit of a migration.
@@ -91,7 +94,7 @@ impl Report {
         match self.missed_rows().next() {
             Some(row) => (
                 "GOAL MISSED",
-                format!("by {}; {completes}{hazards}", missed(&Vec::from_iter(row.iter().filter(|it| misses(it))))),
+                format!("{}; {completes}{hazards}", missed(&Vec::from_iter(row.iter().filter(|it| misses(it))))),
             ),
             None => ("GOAL MET", format!("in every phase; {completes}{hazards}")),
         }
@@ -152,6 +155,16 @@ impl Report {
         let mut rows: Rows = blockers
             .flat_map(|it| [("Blocker", vec![format!("{}.", it.problem)]), ("Fix", vec![format!("{}.", it.fix)])])
             .collect();
+        // Several blockers can have one fix.
+        let mut fixes = BTreeSet::new();
+        rows.reverse();
+        rows.retain(|(label, lines)| *label != "Fix" || fixes.insert(lines.clone()));
+        rows.reverse();
+        if self.cluster.analysis.findings.iter().any(|it| it.problem == Problem::MissingBroker) {
+            let text = "The runs lack the replicas of the missing brokers, as the cluster does today, so the failures below \
+                        look worse than they will be. Audit again after the reassignment.";
+            rows.push(("Note", vec![text.to_owned()]));
+        }
         for cells in self.missed_rows().flat_map(|row| Self::alike(row)) {
             rows.push(("Missed", vec![format!("{}: {}", missed(&cells), self.effect(cells[0]))]));
             rows.push(("Cause", Vec::from_iter(self.cause(cells[0]))));
@@ -238,7 +251,7 @@ impl Report {
     fn sections(&self) -> Vec<Section> {
         let scenario = &self.rehearsal.scenario;
         let mut simulated = vec![members(&scenario.cluster)];
-        simulated.extend(self.rehearsal.is_upgraded.then(|| "after an upgrade that removes the blockers".to_owned()));
+        simulated.extend(self.rehearsal.is_upgraded.then(|| format!("after an upgrade to {NEWEST_VERSION}")));
         let key =
             vec![("Phases", vec![PHASES.to_owned()]), ("Cells", vec![CELLS.to_owned()]), ("Simulated", simulated)];
         let mut sections = vec![Section::Table(self.grid()), Section::List("Key".to_owned(), key)];
