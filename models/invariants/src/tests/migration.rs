@@ -6,7 +6,7 @@ use faultline_types::id::{BrokerId, HostId};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::migration::{MigrationEvent, MigrationState, NodeMode};
 use faultline_types::kafka::protocol::LeaderAndIsr;
-use faultline_types::kafka::znode;
+use faultline_types::kafka::znode::{self, TopicZnode};
 use faultline_types::observation::Observation;
 
 use super::history::{History, P, checker_config};
@@ -42,6 +42,10 @@ fn violates(invariant: Invariant, script: impl FnOnce(&mut History)) -> bool {
     let kind = ProcessKind::Controller(BrokerId(101));
     config.processes.push(ProcessInfo { kind, host: HostId(0), wanted: false });
     let mut h = History::started(config);
+    let topic =
+        TopicZnode { partitions: [(P.partition, vec![1, 2, 3])].into(), ..TopicZnode::new(Default::default(), []) };
+    h.put(&znode::topic_path(P.topic), &znode::encode(&topic));
+    h.store(Some(1), 0, &[1, 2, 3]);
     h.see(CONTROLLER, Observation::Migration { event: MigrationEvent::QuorumCreated });
     h.broker(2, Observation::Migration { event: MigrationEvent::Restarted { mode: NodeMode::Migrating } });
     let records = [
