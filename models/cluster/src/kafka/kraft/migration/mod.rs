@@ -2,7 +2,7 @@
 //! to ZooKeeper and sends it to the ZooKeeper-mode brokers.
 //!
 //! The driver is one thread with an unbounded event queue and blocking ZooKeeper calls. An event expands into
-//! [`Step`]s. An error drops the rest of the event, and nothing repeats it.
+//! `Step`s. An error drops the rest of the event, and nothing repeats it.
 //!
 //! | file | contents |
 //! |---|---|
