@@ -188,7 +188,7 @@ pub(super) enum Hazard {
     ZooKeeperUnreachable {
         controller: ProcessId,
     },
-    /// The driver of the quorum's leader cannot go on by itself.
+    /// The driver of the quorum's leader cannot continue by itself.
     DriverStuck {
         controller: ProcessId,
         state: DriverState,

@@ -157,7 +157,7 @@ fn update_metadata(ctx: &mut Ctx<'_>, parts: &mut Parts, request: &UpdateMetadat
     if !is_full && !parts.spec.defects.has(Defect::LateUpdateMetadata) && parts.cache.is_stale_update(request) {
         return;
     }
-    // Clients are told that some broker is the controller, since every broker forwards their requests.
+    // The broker reports itself to clients as the controller, since it forwards their requests.
     let mut request = UpdateMetadataRequest { controller: parts.spec.id(), ..request.clone() };
     if is_full && !parts.spec.defects.has(Defect::HybridMissesDeletion) {
         let is_listed = |topic| request.partitions.iter().any(|it| it.partition.topic == topic);
