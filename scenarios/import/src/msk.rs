@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use faultline_scenario::NotSimulated;
 use faultline_scenario::census::{Fact, Platform};
 use faultline_scenario::yaml::node::Node;
+use hcl::edit::expr::Expression;
 use hcl::edit::structure::Block;
 
 use super::fields::Fields;
@@ -49,13 +50,16 @@ pub(super) fn read(
     let modules = terraform_modules::load(&files, has_related, read_file, findings);
     // A module gets its values from its caller, even if its files are named too.
     let roots: BTreeSet<String> = files.iter().map(directory).filter(|path| !modules.contains_key(path)).collect();
-    let mut reader = Reader { modules: &modules, read_file, answers, instances: 0, groups: Vec::new() };
+    let mut reader =
+        Reader { modules: &modules, read_file, answers, instances: 0, has_few_zones: false, groups: Vec::new() };
     for path in roots {
         let own: Vec<&File> = files.iter().filter(|file| directory(file) == path).collect();
         let [fixed, automatic, others] = ["terraform.tfvars", "*.auto.tfvars", "*.tf"]
             .map(|pattern| terraform_modules::matching(&format!("{path}{pattern}"), &own, read_file, findings));
         let all = fixed.iter().chain(&automatic).chain(&values).chain(own.iter().copied()).chain(&others);
-        reader.module(&own, Module::new(all.collect(), None, read_file), findings);
+        let all: Vec<&File> = all.collect();
+        reader.has_few_zones = all.iter().copied().chain(modules.values().flatten()).any(selects_few_zones);
+        reader.module(&own, Module::new(all, None, read_file), findings);
     }
     if reader.groups.is_empty() && findings.errors.is_empty() {
         let message =
@@ -83,6 +87,23 @@ fn has_related(file: &File) -> bool {
     file.resources().any(|(kind, ..)| is_related(kind)) || file.modules().any(|(source, _)| is_related(source))
 }
 
+/// Returns whether a file lists fewer than three distinct zones, or takes two items of a list. Computed subnets may then
+/// not be in three zones.
+fn selects_few_zones(file: &File) -> bool {
+    file.has_expression(|expression| match expression {
+        Expression::Array(items) => {
+            let names: Option<BTreeSet<&str>> = items.iter().map(Expression::as_str).collect();
+            let names = names.unwrap_or_default();
+            items.len() > 1 && (1..3).contains(&names.len()) && names.iter().all(|name| zones::region(name).is_some())
+        }
+        Expression::FuncCall(call) if call.name.name.as_str() == "slice" => {
+            let bound = |index| call.args.get(index)?.as_number()?.as_u64();
+            bound(1).zip(bound(2)).is_some_and(|(start, end)| end.saturating_sub(start) == 2)
+        }
+        _ => false,
+    })
+}
+
 /// Collects the clusters of a configuration.
 struct Reader<'r> {
     modules: &'r Modules,
@@ -90,6 +111,8 @@ struct Reader<'r> {
     answers: &'r Answers,
     /// Number of instances so far.
     instances: usize,
+    /// Whether a file of the configuration selects fewer than three zones.
+    has_few_zones: bool,
     groups: Vec<Group>,
 }
 
@@ -173,8 +196,14 @@ impl Reader<'_> {
                 let name = fields.text(node, &["cluster_name"]).filter(|name| !has_placeholder(name));
                 let name = self.unique(name.unwrap_or(&label));
                 self.groups.extend(
-                    Cluster { place: file.place(block), node, fields, answers: self.answers }
-                        .read(&name, module, findings),
+                    Cluster {
+                        place: file.place(block),
+                        node,
+                        fields,
+                        answers: self.answers,
+                        has_few_zones: self.has_few_zones,
+                    }
+                    .read(&name, module, findings),
                 );
                 fields.report(&file.name, node, &address, findings);
             });
@@ -226,6 +255,7 @@ struct Cluster<'a> {
     node: &'a Node,
     fields: &'a Fields,
     answers: &'a Answers,
+    has_few_zones: bool,
 }
 
 impl Cluster<'_> {
@@ -325,8 +355,14 @@ impl Cluster<'_> {
             (!has_placeholder(name)).then(|| Site { name: name.to_owned(), basis: Basis::Chosen })
         };
         let named: Option<Vec<Site>> = subnets.items().iter().map(&mut zone).collect();
-        let are_distinct = |sites: &Vec<Site>| (1..sites.len()).all(|index| !sites[..index].contains(&sites[index]));
-        let sites = named.filter(|sites| sites.len() == zones && are_distinct(sites));
+        let sites = named.filter(|sites| sites.len() == zones);
+        if let Some(sites) = &sites
+            && let Some(index) = (1..zones).find(|index| sites[..*index].contains(&sites[*index]))
+        {
+            let message = format!("two `client_subnets` are in {}; MSK needs each in its own zone", sites[index].name);
+            findings.error(at(subnets), message);
+            return None;
+        }
         Some((findings.replicas(at(given), count), sites.unwrap_or_else(|| (0..zones).map(unnamed_zone).collect())))
     }
 
@@ -359,9 +395,10 @@ impl Cluster<'_> {
         let is_tuned =
             ["default.replication.factor", "min.insync.replicas"].iter().any(|key| source.option(key).is_some());
         // MSK needs a multiple of the number of zones, so most numbers of brokers allow only one.
-        let is_open = findings.evidence.has_assumed_subnets
-            && (brokers.is_multiple_of(6) || findings.evidence.has_assumed_brokers);
-        if is_open && is_tuned && source.value("min.insync.replicas") != Some("1") {
+        let fits_both = brokers.is_multiple_of(6) || findings.evidence.has_assumed_brokers;
+        let is_open = fits_both && is_tuned && source.value("min.insync.replicas") != Some("1");
+        let is_contradicted = zones == 3 && self.has_few_zones;
+        if findings.evidence.has_assumed_subnets && (is_open || is_contradicted) {
             let line = node
                 .get("broker_node_group_info")
                 .and_then(|info| info.get("client_subnets"))

@@ -6,6 +6,7 @@ use faultline_scenario::yaml::node::{Key, Node, Position, Value};
 use hcl::edit::expr::{Expression, ObjectKey, TraversalOperator};
 use hcl::edit::structure::{Block, Body, Structure};
 use hcl::edit::template::Element;
+use hcl::edit::visit::{Visit, visit_expr};
 use hcl::edit::{Decorated, Span};
 
 use super::project::{normal, sibling_path};
@@ -64,6 +65,20 @@ impl File {
     /// Returns the module calls with their `source`.
     pub(super) fn modules(&self) -> impl Iterator<Item = (&str, &Block)> {
         self.body.get_blocks("module").filter_map(|it| Some((it.body.get_attribute("source")?.value.as_str()?, it)))
+    }
+
+    /// Returns whether any expression of the file, at any depth, satisfies `test`.
+    pub(super) fn has_expression(&self, test: fn(&Expression) -> bool) -> bool {
+        struct Search(fn(&Expression) -> bool, bool);
+        impl Visit for Search {
+            fn visit_expr(&mut self, expression: &Expression) {
+                self.1 |= self.0(expression);
+                visit_expr(self, expression);
+            }
+        }
+        let mut search = Search(test, false);
+        search.visit_body(&self.body);
+        search.1
     }
 
     /// Returns the place at which an item begins.

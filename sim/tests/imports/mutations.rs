@@ -284,6 +284,12 @@ resource "aws_msk_cluster" "events" {
             &[("main.tf", "${var.extra}", "${data.external.settings.result}")],
             &[("main.tf", "aws_msk_configuration.main.arn", "data.aws_msk_configuration.other.arn")],
             &[("main.tf", "[\"a\", \"b\", \"c\"]", "module.vpc.private_subnets")],
+            &[("main.tf", "[\"a\", \"b\", \"c\"]", "slice(local.subnets, 0, 2)"), ("main.tf", "= 6", "= 3")],
+            &[
+                ("main.tf", "[\"a\", \"b\", \"c\"]", "module.vpc.private_subnets"),
+                ("main.tf", "= 6", "= 3"),
+                ("vpc.tf", "", "locals { azs = [\"eu-west-1a\", \"eu-west-1b\", \"eu-west-1a\"] }\n"),
+            ],
             &[("main.tf", "", "resource \"kafka_topic\" \"a\" {\n  partitions = 1\n  replication_factor = 2\n}\n")],
         ],
     );

@@ -112,6 +112,15 @@ fn bad_huge_and_deeply_nested_files_are_refused_with_their_line() {
         (cluster("1", "4", "[a, b, c]", ""), "main.tf:3: `number_of_broker_nodes` is 4; MSK needs a multiple of the 3"),
         (cluster("1", "-3", "[a, b, c]", ""), "main.tf:3: `number_of_broker_nodes`: `-3` is not valid"),
         (cluster("1", "3", "[]", ""), "main.tf:4: `client_subnets` has a length of 0"),
+        (
+            cluster(
+                "1",
+                "2",
+                "[aws_subnet.a.id, aws_subnet.a.id]",
+                "resource \"aws_subnet\" \"a\" { availability_zone = \"z\" }",
+            ),
+            "main.tf:4: two `client_subnets` are in z",
+        ),
         (nested("[", "]"), "main.tf:2: not valid HCL"),
         (nested("(", ")"), "main.tf:2: not valid HCL"),
         (nested("\"${", "}\""), "main.tf:2: not valid HCL"),
