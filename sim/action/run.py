@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 PROJECT_FILE = "faultline.yaml"
-FUZZ_FLAGS = "--allow-known-bugs --max-lost 0 --seeds 0..200"
+FUZZ_FLAGS = "--allow known-bugs --max-lost 0 --seeds 0..200"
 # GitHub drops a summary of over 1 MiB.
 MAX_REPORT_BYTES = 800_000
 MAX_ERROR_CHARS = 2000
@@ -63,7 +63,7 @@ def run(command: str, subject: str, selection: list[str], directory: Path) -> Re
         flags = [flag for flag in flags if flag != "--check"]
         done = sim(command, *selection, "--check", f"--page={directory}/audit.html", *flags)
     else:
-        arguments = [command, *selection, f"--out={directory}", "--annotate=never"]
+        arguments = [command, *selection, f"--out={directory}"]
         # Without a selection, the project file has the budget and the gates.
         done = sim(*arguments, *flags) if flags or not selection else fuzz_with_defaults(*arguments)
 
@@ -76,7 +76,8 @@ def run(command: str, subject: str, selection: list[str], directory: Path) -> Re
 
 def section(result: Result, max_bytes: int) -> str:
     """Formats a result as blocks of HTML, in which GitHub interprets no Markdown."""
-    report = html.escape(result.report, quote=False).encode()
+    text = re.sub(r"^::(?:error|warning) .*\n", "", result.report, flags=re.MULTILINE)
+    report = html.escape(text, quote=False).encode()
     if len(report) > max_bytes:
         report = report[:max_bytes] + b"\n(shortened; the job's log has the whole report)"
     return (
@@ -107,6 +108,9 @@ def main() -> int:
         # The report quotes the pull request's files, which must not give commands to the runner.
         token = secrets.token_hex()
         print(f"::stop-commands::{token}\n{result.report}\n::{token}::")
+        # Only annotations with a file pass, which can do no more than show a text.
+        for line in re.findall(r"^::(?:error|warning) file=[^\r\n]*", result.report, re.MULTILINE):
+            print(line)
         if result.status:
             annotate(f"{subject}: {result.headline}")
         with Path(os.environ["GITHUB_STEP_SUMMARY"]).open("a", encoding="utf-8") as summary:

@@ -183,7 +183,10 @@ fn an_allowed_bug_hides_no_other_failure() {
     let more = "cluster: {kafka: {defects: [no-min-isr]}}\n\
                 workload: {producers: [{host: app, options: {acks: all}}, {host: app, options: {acks: 1}}]}";
     let case = Case::new(&[FOLLOWERS_CUT_OFF, LEADER_CUT_OFF], more);
-    line_with(&case.sim("run case.yaml --allow-known-bugs", 0), &["DEGRADED", "allowed known bug no-min-isr"]);
+    assert_contains(
+        &case.sim("run case.yaml --allow known-bugs", 0),
+        &["DEGRADED  ", "Allowed    Known bug no-min-isr"],
+    );
     line_with(&case.sim("run case.yaml --allow-known-bugs --max-lost 0", 1), &["also fails", "acks=1: leader"]);
 }
 
@@ -193,7 +196,7 @@ fn a_gate_that_a_bug_misses_is_allowed() {
                   {at: 13s, for: forever, fault: host-crash, host: kafka1}";
     let case = Case::of(&format!("base: no-min-isr\nschedule: {{faults: [{faults}]}}"));
     let flags = "--partitions 1 --rate 2 --known-violation R-ACK-RULE --max-lost 0 --allow-known-bugs";
-    let text = case.sim(&format!("run case.yaml {flags}"), 0);
+    let text = case.sim(&format!("run case.yaml -v {flags}"), 0);
     line_with(&text, &["allowed known bug no-min-isr", "(limit: --max-lost 0)"]);
 }
 
@@ -203,7 +206,7 @@ fn a_run_with_two_bugs_needs_both_to_be_allowed() {
         "{at: 1s, for: 26s, fault: kill, process: broker2}, {at: 12s, for: 15s, fault: kill, process: broker3}";
     let bugs = "cluster: {kafka: {defects: [no-min-isr, hw-truncation]}}";
     let case = Case::of(&format!("base: no-min-isr\n{bugs}\nschedule: {{faults: [{faults}]}}"));
-    let run = "run case.yaml --partitions 3 --rate 30 --allow-known-bugs";
+    let run = "run case.yaml -v --partitions 3 --rate 30 --allow-known-bugs";
     line_with(&case.sim(run, 0), &["allowed known bugs hw-truncation (", "and no-min-isr ("]);
     line_with(&case.sim(&format!("{run}=hw-truncation"), 1), &["also fails", "R-ACK-RULE"]);
     case.sim(&format!("{run}=no-min-isr"), 1);

@@ -126,8 +126,7 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
         let file = format!("out/{}", group["replay"].as_str().unwrap());
         let replay = sim(dir.path(), &["replay", &file]);
         assert!(
-            all_output(&replay).contains("the same run")
-                && all_output(&replay).contains(&format!("FAIL  {invariant} violated"))
+            all_output(&replay).contains("the same run") && all_output(&replay).contains(&format!("({invariant})."))
         );
         assert_eq!(replay.status.code(), Some(1));
     }

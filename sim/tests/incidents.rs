@@ -40,7 +40,7 @@ fn faults_wait_for_a_slow_start_and_a_cluster_that_never_forms_is_not_judged() {
         format!("base: three-zones\nworkload: {{topics: 1, partitions: 1, records_per_second: 1}}\n{more}")
     };
     write(directory.path(), "slow.yaml", scenario("supervisor: {start_up: 40s}\n"));
-    let report = assert_exit(&sim_line(directory.path(), "run slow.yaml"), 0);
+    let report = assert_exit(&sim_line(directory.path(), "run slow.yaml -v"), 0);
     assert!(!line_with(&report, &["of warm-up"]).contains(" 30 s of warm-up"), "{report}");
 
     write(directory.path(), "never.yaml", scenario("supervisor: {start_up: 20m}\n"));
@@ -61,45 +61,45 @@ phases: {{warm_up: 1ms}}
 schedule: {{faults: {faults}}}"
         ),
     );
-    let report = assert_exit(&sim_line(directory.path(), "run early.yaml --rate 2"), 0);
-    assert_contains(&report, &["DEGRADED  no fault had any effect", "f0 kill controller: no effect"]);
+    let report = assert_exit(&sim_line(directory.path(), "run early.yaml -v --rate 2"), 0);
+    assert_contains(&report, &["DEGRADED  No fault had any effect", "f0 kill controller: no effect"]);
 }
 
 #[test]
 fn a_second_ensemble_is_the_cause_and_loses_nothing_if_the_first_one_wins() {
-    let report = run("run @forced-quorum.yaml --seed 1 --keep-going", 1);
+    let report = run("run @forced-quorum.yaml --seed 1 --keep-going -v", 1);
     assert_contains(first(&report, "Cause "), &["zk3 ran as a second ZooKeeper ensemble", "f1 \"reconfigure"]);
     assert_contains(&report, &["no acknowledged record was lost", "was NOT fenced"]);
 
-    let report = run("run @empty-minority-ensemble.yaml --seed 1", 0);
+    let report = run("run @empty-minority-ensemble.yaml --seed 1 -v", 0);
     assert_contains(&report, &["zk5 leads the ensemble, epoch 1", "the cluster recovered"]);
 }
 
 #[test]
 fn a_stall_is_followed_through_the_fault_that_kept_it_going_and_through_a_crash_loop() {
-    let report = run("run @slow-storage-blames-kill.yaml --seed 1", 0);
+    let report = run("run @slow-storage-blames-kill.yaml --seed 1 -v", 0);
     assert_contains(first(&report, "Cause "), &["did not come back", "slow disk of"]);
 
-    let report = run("run @crash-loop-blames-stop.yaml --seed 1", 0);
+    let report = run("run @crash-loop-blames-stop.yaml --seed 1 -v", 0);
     line_with(&report, &["Cause ", "InconsistentClusterIdException", "lost disk of zk1"]);
 }
 
 #[test]
 fn a_violation_has_the_cause_of_its_stall() {
-    let report = run("run @mirror-record-too-large.yaml --seed 1", 1);
+    let report = run("run @mirror-record-too-large.yaml --seed 1 -v", 1);
     assert_contains(first(&report, "Cause "), &["MESSAGE_TOO_LARGE", "message.max.bytes"]);
     assert_contains(first(&report, "Fix "), &["message.max.bytes=800000 on the brokers of target"]);
     assert!(!report.contains("ause unknown"), "{report}");
 
     let large = "run @base-kraft.yaml --rate 1 --duration 5s --set message.max.bytes=4000000 --set record.size=2MB";
-    let report = run(large, 1);
+    let report = run(&format!("{large} -v"), 1);
     assert_contains(first(&report, "Cause "), &["max.request.size=1048576", "RecordTooLargeException"]);
     run(&format!("{large} --set max.request.size=4000000"), 0);
 }
 
 #[test]
 fn a_known_bug_is_named_for_a_stall() {
-    let report = run("run @read-stall-cause-unknown.yaml --seed 1 --rate 6", 0);
+    let report = run("run @read-stall-cause-unknown.yaml --seed 1 --rate 6 -v", 0);
     line_with(&report, &["Cause ", "Known bug read-replica-kept", "prolongs the stall"]);
 }
 
@@ -107,30 +107,30 @@ fn a_known_bug_is_named_for_a_stall() {
 fn a_cause_gives_the_rule_and_the_figure_that_decided() {
     // The reruns for a fix would take most of the time.
     let file = format!("{}/tests/data/incidents/throttle-above-write-rate.yaml", env!("CARGO_MANIFEST_DIR"));
-    let report = assert_exit(&sim_line(test_dir().path(), &format!("run {file} --seed 1 --keep-going")), 1);
+    let report = assert_exit(&sim_line(test_dir().path(), &format!("run {file} --seed 1 --keep-going -v")), 1);
     assert_contains(&report, &["New records alone need 1.0 MB/s", "which was not in the ISR"]);
 
-    let report = run("run @old-timestamps.yaml --seed 1", 0);
+    let report = run("run @old-timestamps.yaml --seed 1 -v", 0);
     assert_contains(first(&report, "Cause "), &["deleted by time", "made its timestamp 720 h old"]);
     assert_contains(first(&report, "Fix "), &["LogAppendTime"]);
 }
 
 #[test]
 fn a_report_has_the_page_caches_limit_compaction_and_checkpoints() {
-    assert_contains(&run("run @disk-limit-without-effect.yaml --rate 1", 0), &["the size of the page cache"]);
-    assert_contains(&run("run compacted-topics", 0), &["\nCompaction\n  removed "]);
-    line_with(&run("run dr-active-passive --rate 2", 0), &["checkpoints ", "would have resumed up to"]);
+    assert_contains(&run("run @disk-limit-without-effect.yaml --rate 1 -v", 0), &["the size of the page cache"]);
+    assert_contains(&run("run compacted-topics -v", 0), &["\nCompaction\n  removed "]);
+    line_with(&run("run dr-active-passive --rate 2 -v", 0), &["checkpoints ", "would have resumed up to"]);
 }
 
 #[test]
 fn a_fault_shorter_than_every_timeout_is_blamed_on_none() {
-    let report = run("run --seed 4111 --topics 1 --partitions 4 --rate 10", 0);
+    let report = run("run --seed 4111 --topics 1 --partitions 4 --rate 10 -v", 0);
     assert_contains(first(&report, "Cause "), &["cut london <-> frankfurt"]);
     for false_cause in ["a new leader", "quorum needs", "fewer than min.insync.replicas"] {
         assert!(!report.contains(false_cause), "{report}");
     }
 
-    let report = run("run @pause.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 37 --duration 40s", 0);
+    let report = run("run @pause.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 37 --duration 40s -v", 0);
     assert!(
         first(&report, "Cause ").contains("broker3 was paused") && !report.contains("request.timeout.ms"),
         "{report}"
@@ -139,12 +139,13 @@ fn a_fault_shorter_than_every_timeout_is_blamed_on_none() {
 
 #[test]
 fn the_first_cause_is_that_of_the_headlines_stall() {
-    assert_contains(first(&run("--seed 1234", 0), "Cause "), &["f2 \"delay +532.1ms"]);
+    assert_contains(first(&run("--seed 1234 -v", 0), "Cause "), &["f2 \"delay +532.1ms"]);
 }
 
 #[test]
 fn two_stops_at_once_get_a_sequence_and_no_more_replicas() {
-    let report = run("run @two-brokers.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 37 --duration 200s", 0);
+    let report =
+        run("run @two-brokers.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 37 --duration 200s -v", 0);
     assert_contains(first(&report, "Fix "), &["Do not run f1 \"stop broker5", "during f0 \"stop broker1"]);
     assert!(!report.contains("replication factor of"), "{report}");
 }
@@ -221,7 +222,7 @@ fn the_replay_file_of_a_session_misses_the_same_gate() {
 #[test]
 fn a_run_and_the_audit_move_the_same_vote_out_of_a_lost_site() {
     let advice = "Move the ZooKeeper server on z2a to c";
-    assert_contains(first(&run("run @two-votes-in-a-site.yaml", 0), "Fix "), &[advice, "write outage"]);
+    assert_contains(first(&run("run @two-votes-in-a-site.yaml -v", 0), "Fix "), &[advice, "write outage"]);
 
     let report = run("audit @two-votes-in-a-site.yaml --survive site-lost --goal-only --seeds 1", 0);
     assert_contains(&report, &[advice, "set `site: c` for the host z2a"]);
@@ -244,13 +245,13 @@ phases: {{faults: 70s, quiet_limit: 60s}}
 schedule: {{faults: [{faults}]}}"
     );
     write(directory.path(), "case.yaml", file);
-    assert_exit(&sim_line(directory.path(), format!("run case.yaml {flags}").trim()), 0)
+    assert_exit(&sim_line(directory.path(), format!("run case.yaml -v {flags}").trim()), 0)
 }
 
 #[test]
 fn a_cut_of_a_port_that_nothing_uses_does_not_pass() {
     let cut = |port| with_faults(&format!("{{at: 5s, for: 3s, fault: cut, between: [n1, n2], ports: [{port}]}}"), "");
-    assert_contains(&cut(2181), &["DEGRADED  no fault had any effect", "it stopped no packet"]);
+    assert_contains(&cut(2181), &["DEGRADED  No fault had any effect", "it stopped no packet"]);
     assert!(cut(9092).starts_with("PASS"));
 }
 

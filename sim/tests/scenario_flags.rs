@@ -14,7 +14,7 @@ fn sample(name: &str) -> String {
 fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
     let dir = test_dir();
     let files = ["--server-properties", &sample("broker-*.properties"), "--zoo-cfg", &sample("zoo.cfg")];
-    let run = sim(dir.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1"]].concat());
+    let run = sim(dir.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1", "-v"]].concat());
     let report_text = assert_exit(&run, 0);
     let schedule: Vec<&str> = report_text.lines().filter(|line| line.starts_with("schedule ")).collect();
     assert_eq!(schedule, ["schedule   f0 at +10.000 for 40.000 s: wan: cut london <-> frankfurt"]);
@@ -80,7 +80,7 @@ fn each_class_of_finding_is_reported_when_it_occurs() {
              workload: {{topics: 1, records_per_second: 10}}\nschedule: {{faults: [{faults}]}}\n"
         );
         write(dir.path(), "it.yaml", scenario);
-        let report_text = text(&sim(dir.path(), &["run", "it.yaml"]));
+        let report_text = text(&sim(dir.path(), &["run", "it.yaml", "-v"]));
         assert!(report_text.contains("\nMetrics ("), "{faults}");
         report_text
     };
@@ -149,7 +149,7 @@ fn keep_going_reports_the_violation_and_records_the_run_up_to_it() {
     let short = sim(plain.path(), &["run", "no-min-isr"]);
     let long = sim(on.path(), &["run", "no-min-isr", "--keep-going"]);
     assert_eq!((short.status.code(), long.status.code()), (Some(1), Some(1)));
-    assert!(text(&long).contains("FAIL  R-ACK-RULE violated"), "{}", text(&long));
+    assert!(text(&long).contains("(R-ACK-RULE).\n"), "{}", text(&long));
     assert_ne!(fingerprint(&text(&short)), fingerprint(&text(&long)), "the run continued");
     let record = |dir: &tempfile::TempDir| {
         let file = std::fs::read_dir(dir.path()).unwrap().next().expect("a failure leaves a file").unwrap();

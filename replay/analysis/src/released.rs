@@ -5,7 +5,7 @@
 
 use faultline_invariants::{InvariantReport, Violation};
 use faultline_scenario::census::Census;
-use faultline_types::id::Topic;
+use faultline_types::id::{FaultId, Topic};
 
 use crate::impact::{Cause, Relief};
 use crate::timeline::builder::Line;
@@ -112,4 +112,65 @@ pub fn joined<'a>(causes: impl IntoIterator<Item = &'a Cause>) -> String {
         sentences.push(sentence);
     }
     sentences.join(" ")
+}
+
+/// The parts of a cause's text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CauseParts<'a> {
+    /// The sentence that leads from a client to what it waited for; empty if there is none.
+    pub path: &'a str,
+    /// The sentences on the condition at the end of the path.
+    pub condition: String,
+    /// The faults behind that condition.
+    pub faults: Vec<FaultId>,
+    /// The faults behind other parts of the same stall.
+    pub other_faults: Vec<FaultId>,
+}
+
+/// Splits the text of a cause.
+pub fn parts(text: &str) -> CauseParts<'_> {
+    let mut parts = CauseParts::default();
+    let mut condition = Vec::new();
+    let mut rest = text;
+    while !rest.is_empty() {
+        let blames = ["The fault was f", "The faults were f", "Part of the stall was due to f"];
+        let is_blame = blames.iter().any(|start| rest.starts_with(start));
+        // A fault's description is quoted, and may have full stops of its own.
+        let is_end = |at: &usize| !is_blame || rest[..*at].matches('"').count().is_multiple_of(2);
+        let end = rest.match_indices(". ").map(|(at, _)| at).find(is_end).map_or(rest.len(), |at| at + 1);
+        let sentence = &rest[..end];
+        let is_path = ["Writes of ", "Reads of ", "Commits of ", "Group requests of "];
+        if is_blame {
+            let before_quotes = sentence.split('"').step_by(2).filter_map(|piece| piece.split_whitespace().last());
+            let faults = if sentence.starts_with("Part") { &mut parts.other_faults } else { &mut parts.faults };
+            faults.extend(before_quotes.filter_map(|id| id.strip_prefix('f')?.parse().ok()).map(FaultId));
+        } else if rest.len() == text.len() && is_path.iter().any(|start| sentence.starts_with(start)) {
+            parts.path = sentence;
+        } else {
+            condition.push(sentence);
+        }
+        rest = rest[end..].trim_start();
+    }
+    CauseParts { condition: condition.join(" "), ..parts }
+}
+
+/// Returns a path without the client that it starts with, and without the partition unless it `keeps_partition`.
+pub fn without_client(path: &str, keeps_partition: bool) -> String {
+    let ends = if keeps_partition { [" to ", " from "] } else { [" waited for ", " stalled."] };
+    match path.split_once(" of ").zip(ends.iter().filter_map(|end| path.find(end)).min()) {
+        Some(((requests, _), at)) => format!("{requests}{}", &path[at..]),
+        None => path.to_owned(),
+    }
+}
+
+#[test]
+fn a_cause_splits_into_its_path_its_condition_and_its_faults() {
+    let text = "Writes of p1 to a-0 waited for leader b1. b1 was paused. It stayed so. The faults were f2 \"x. f7\", \
+                f10 \"y\" and 1 other. Part of the stall was due to f0 \"z\".";
+    let CauseParts { path, condition, faults, other_faults } = parts(text);
+    assert_eq!(without_client(path, false), "Writes waited for leader b1.");
+    assert_eq!(without_client(path, true), "Writes to a-0 waited for leader b1.");
+    assert_eq!(condition, "b1 was paused. It stayed so.");
+    assert_eq!((faults, other_faults), (vec![FaultId(2), FaultId(10)], vec![FaultId(0)]));
+    assert_eq!(parts("Cause unknown."), CauseParts { condition: "Cause unknown.".to_owned(), ..CauseParts::default() });
 }

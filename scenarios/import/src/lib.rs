@@ -100,6 +100,7 @@ pub use remarks::{Remark, RemarkKind};
 pub use several::{File, Files, Imported, clusters, into_scenario, live_cluster};
 pub use sorted::{Sorted, borrowed, lines, program};
 use source::Source;
+pub use statements::extreme_value;
 pub use storage::{HEAD, Storage};
 pub use summary::summary;
 pub use terraform::is_terraform;

@@ -3,7 +3,7 @@
 //! The importers know formats, and there is always one more format. This scanner knows only the settings' names, so
 //! it also finds a value that no importer has applied. [`crate::accounting`] compares the two.
 
-use faultline_scenario::census::{ACKS, REPLICATION_FACTOR};
+use faultline_scenario::census::{ACKS, Fact, REPLICATION_FACTOR};
 
 use crate::source::has_placeholder;
 
@@ -11,6 +11,17 @@ use crate::source::has_placeholder;
 const TOPIC_CONTEXT: usize = 6;
 /// Longest line that is scanned, in bytes. Longer ones are data, such as dashboards and certificates.
 const MAX_LINE: usize = 4_000;
+
+/// The libraries whose producers do not default to `acks=all`: a mark of each, and the call that creates a producer, in
+/// lower case. kafka-python has that default in all its 2.x releases.
+const WEAK_BY_DEFAULT: [(&str, &str); 6] = [
+    ("aiokafka", "aiokafkaproducer("),
+    ("from kafka import", "= kafkaproducer("),
+    ("import kafka", "kafka.kafkaproducer("),
+    ("sarama", "newsyncproducer("),
+    ("sarama", "newasyncproducer("),
+    ("segmentio/kafka-go", "kafka.writer{"),
+];
 
 /// A deciding setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -159,7 +170,8 @@ pub(crate) fn scan(text: &str) -> Vec<Statement> {
     all
 }
 
-/// Returns the first line of a program's source that seems to give a Kafka producer `acks=0` or `acks=1`.
+/// Returns the first line of a program's source that seems to give a Kafka producer `acks=0` or `acks=1`, or that
+/// creates a producer which has one of them by default.
 pub(crate) fn weak_acks_in_source(text: &str) -> Option<usize> {
     let text = text.to_ascii_lowercase();
     if !text.contains("kafka") && !text.contains("sarama") {
@@ -173,16 +185,55 @@ pub(crate) fn weak_acks_in_source(text: &str) -> Option<usize> {
             return false;
         };
         // A constant follows its package or type, as in `sarama.WaitForLocal`.
-        let constants = ["waitforlocal", "noresponse", "requireone", "requirenone", "leader"];
+        let constants = ["waitforlocal", "noresponse", "requireone", "requirenone", "leader", "leaderack", "noack"];
         words.get(name + 1).is_some_and(|value| ["0", "1"].contains(value))
             || words.get(name + 2).is_some_and(|value| constants.contains(value))
     };
-    text.lines().position(|line| is_candidate(line) && is_weak(line)).map(|index| index + 1)
+
+    let keeps_default =
+        !["acks", "idempot", "transactional"].iter().any(|word| text.replace("racks", "").contains(word));
+    let has_weak_default = |line: &str| {
+        let is_created = |(library, call): &(&str, &str)| text.contains(library) && line.contains(call);
+        keeps_default && !is_comment(line) && WEAK_BY_DEFAULT.iter().any(is_created)
+    };
+    text.lines().position(|line| is_candidate(line) && is_weak(line) || has_weak_default(line)).map(|index| index + 1)
+}
+
+/// Returns the lowest value that `files` give a fact, or the highest, with its file and line. `false` and `true` count
+/// as 0 and 1, and `acks=all` as the highest number. `files` are paths with their text.
+pub fn extreme_value(files: &[(String, String)], fact: Fact, is_highest: bool) -> Option<(i64, &str, usize)> {
+    let settings: &[Setting] = match fact {
+        Fact::MinIsr => &[Setting::MinIsr, Setting::TopicMinIsr],
+        Fact::ReplicationFactor => &[Setting::DefaultFactor, Setting::OffsetsFactor, Setting::TopicFactor],
+        Fact::UncleanElection => &[Setting::UncleanElection],
+        Fact::Acks => &[Setting::Acks],
+        Fact::Nodes | Fact::Sites | Fact::Quorum | Fact::Placement => &[],
+    };
+    let mut found = Vec::new();
+    for (file, text) in files {
+        for statement in scan(text).into_iter().filter(|statement| settings.contains(&statement.setting)) {
+            let rank: i64 = match statement.value.as_deref() {
+                Some("false") => 0,
+                Some("true") => 1,
+                Some("all" | "-1") => i64::MAX,
+                value => match value.map(str::parse) {
+                    Some(Ok(number)) => number,
+                    _ => continue,
+                },
+            };
+            found.push((rank, file.as_str(), statement.line));
+        }
+    }
+    found.into_iter().min_by_key(|(rank, ..)| if is_highest { -rank } else { *rank })
+}
+
+fn is_comment(line: &str) -> bool {
+    ["#", "//", ";", "!", "<!--"].iter().any(|mark| line.trim_start().starts_with(mark))
 }
 
 /// Returns whether a line may hold a statement. Comments and search patterns do not.
 fn is_candidate(line: &str) -> bool {
-    if line.len() > MAX_LINE || ["#", "//", ";", "!", "<!--"].iter().any(|mark| line.trim_start().starts_with(mark)) {
+    if line.len() > MAX_LINE || is_comment(line) {
         return false;
     }
     let line = line.to_ascii_lowercase();
@@ -300,6 +351,10 @@ fn weak_acks_are_found_in_source_code() {
         ("props.put(\"acks\", \"all\");", false),
         ("// acks=1", false),
         ("racks = 1", false),
+        ("kgo.RequiredAcks(kgo.LeaderAck()),", true),
+        ("producer = aiokafka.AIOKafkaProducer(", true),
+        ("producer = aiokafka.AIOKafkaProducer(enable_idempotence=True)", false),
+        ("sarama.NewSyncProducer(brokers, nil)", true),
     ] {
         assert_eq!(weak_acks_in_source(&format!("import kafka\n{line}")), is_weak.then_some(2), "{line}");
     }

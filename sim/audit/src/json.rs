@@ -26,7 +26,7 @@ pub fn lines(report: &Report) -> Vec<Value> {
     lines.push(json!({
         "type": "audit", "scenario": report.scenario.name, "goal": report.goal, "goal_met": report.meets_goal(),
         "undecided": report.is_undecided(), "unread": Vec::from_iter(clusters().flat_map(unread)),
-        "headline": report.headline(), "violations": report.violations(),
+        "headline": report.headline(), "violations": report.violations(), "denied": report.denied(),
         "seeds": format!("{}..{}", report.seeds.0, report.seeds.1),
         "variants_tried": clusters().map(|it| it.search.tried).sum::<usize>(),
         "search_hit_limit": clusters().any(|it| it.search.hit_limit), "not_simulated": report.not_simulated,

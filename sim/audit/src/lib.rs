@@ -4,6 +4,8 @@
 //! changes that meet the goal. [`text`], [`json`] and [`page`] render the result.
 
 mod capacity;
+pub mod catalog;
+mod diagnostics;
 mod emergency;
 mod facts;
 mod instructions;
@@ -11,6 +13,7 @@ pub mod json;
 pub mod migration;
 mod mirrors;
 pub mod page;
+pub mod policy;
 mod report;
 mod runs;
 mod sections;
@@ -26,6 +29,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::census::Census;
 
 pub use self::capacity::Traffic;
+pub use self::diagnostics::{Diagnostic, cause_place};
 pub use self::report::{Report, Rows};
 pub use self::runs::{CellRun, Runs};
 

@@ -44,7 +44,7 @@ pub fn html(report: &Report) -> String {
         title: format!("Audit of {}", report.title),
         badge,
         headline,
-        clean: report.meets_goal() && report.violations() == 0,
+        clean: report.meets_goal() && report.violations() == 0 && report.denied().is_empty(),
         entries: entries([report.analysed(), rows].concat()),
         parts,
         commands: report.commands.clone(),

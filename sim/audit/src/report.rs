@@ -9,12 +9,14 @@ use faultline_campaigns::audit::subject::Subject;
 use faultline_campaigns::audit::{Goal, Matrix, Outcome};
 use faultline_report::page::Command;
 use faultline_report::report::answer::Status;
+use faultline_report::report::gates::Gates;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::Unread;
 
 use super::capacity::{Replication, Traffic};
 use super::instructions::Instructions;
 use super::mirrors::Failover;
+use super::policy::Policy;
 
 /// The verdict of an audit that depends on something unread.
 pub(super) const CANNOT_JUDGE: &str = "CANNOT JUDGE";
@@ -49,6 +51,10 @@ pub struct Report {
     /// Assumptions about the input.
     pub(super) remarks: Vec<String>,
     pub(super) not_simulated: Vec<String>,
+    /// The findings that the user allows or denies.
+    pub policy: Policy,
+    /// The limits besides the goal's, for the failures that it covers.
+    pub gates: Gates,
     /// Commands to try next.
     pub commands: Vec<Command>,
 }
@@ -98,9 +104,13 @@ impl Report {
     }
 
     /// Returns the number of failures that violated an invariant. They fail the command even if the goal is met. A
-    /// known bug in a failure that the goal does not cover is only reported.
+    /// known bug in a failure that the goal does not cover is only reported, as is an allowed one.
     pub fn violations(&self) -> usize {
-        self.clusters.iter().flat_map(Cluster::violated).filter(|it| !is_excused(it)).count()
+        self.clusters
+            .iter()
+            .flat_map(Cluster::violated)
+            .filter(|it| !is_excused(it) && !self.has_allowed_bug(it))
+            .count()
     }
 }
 

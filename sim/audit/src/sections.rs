@@ -2,6 +2,7 @@
 
 use faultline_analysis::impact::STALL;
 use faultline_analysis::timeline::{about, grouped, many};
+use faultline_campaigns::audit::analysis::Problem;
 use faultline_campaigns::audit::change::Change;
 use faultline_campaigns::audit::failure::length;
 use faultline_campaigns::audit::search::{Fixed, Recommendation};
@@ -21,8 +22,6 @@ use super::summary::distinct_causes;
 pub(super) const HEAD: [&str; 8] =
     ["verdict", "write outage", "read outage", "lost", "acked in 1 s", "recovery", "goal", "causes"];
 
-const RISKS: &str = "Risks (read from the settings; their fixes are not simulated)";
-
 /// Labels of the rows that are shell commands.
 pub(super) const COMMANDS: [&str; 2] = ["Run", "Roll back"];
 
@@ -38,7 +37,15 @@ impl Report {
     pub(super) fn sections(&self, cluster: &Cluster, is_full: bool) -> Vec<Section> {
         let seeds = many(self.seeds.1 - self.seeds.0, "seed");
         let list = |title: &str, rows| Section::List(cluster.labelled(title), rows);
-        let table = |title: &str, matrix| Section::Table(grid(cluster.labelled(title), matrix));
+        let table = |title: &str, matrix| {
+            let mut grid = grid(cluster.labelled(title), matrix);
+            // The ids of the causes need the section that explains them.
+            if !is_full {
+                grid.head.pop();
+                grid.rows.iter_mut().for_each(|row| drop(row.cells.pop()));
+            }
+            Section::Table(grid)
+        };
         if self.is_withheld() {
             return vec![list("Set-up", cluster.fact_rows())];
         }
@@ -51,7 +58,10 @@ impl Report {
         }
         let mut all = vec![table(&format!("Failures ({notes})"), &cluster.matrix)];
         if is_full || cluster.meets_goal() || cluster.analysis.layout.sites.len() == 1 {
-            all.push(list("Outside the goal", vec![("At risk", cluster.weaknesses(false))]));
+            all.push(list(
+                "Outside the goal",
+                vec![("Warning", self.weaknesses(cluster, |it| !it.misses_goal && it.problem != Problem::Bootstrap))],
+            ));
         }
         if is_full {
             let causes = distinct_causes(cluster.matrix.outcomes.iter()).into_iter();
@@ -72,11 +82,11 @@ impl Report {
         for (headline, details) in emergency::entries(&cluster.emergencies) {
             all.push(list(&(std::mem::take(&mut heading) + &headline), details.into_iter().collect()));
         }
-        let risks = cluster.analysis.risks(&cluster.subject).into_iter();
-        all.push(list(
-            RISKS,
-            risks.flat_map(|it| [("Risk", vec![format!("{}: {}", it.id, it.cause)]), ("Fix", vec![it.fix])]).collect(),
-        ));
+        if is_full {
+            let notes = cluster.analysis.risks(&cluster.subject).into_iter().filter(|risk| !self.is_warning(risk));
+            let notes = notes.map(|risk| self.with_id(format!("{} {}", risk.cause, risk.fix), risk.id));
+            all.push(list("Notes", vec![("Note", notes.collect())]));
+        }
         let mut set_up = cluster.set_up();
         set_up.push(("Limits", self.not_simulated.iter().map(|limit| format!("not simulated: {limit}")).collect()));
         if is_full {
@@ -140,8 +150,7 @@ impl Cluster {
             ("Change", self.changes()),
             ("Effect", compared.collect()),
             ("Price", self.price(found)),
-            ("Weakness", self.new_risks(fixed)),
-            ("Caution", instructions.hazards.clone()),
+            ("Warning", [self.new_risks(fixed), instructions.hazards.clone()].concat()),
             ("Plans", Vec::from_iter(plans)),
             (COMMANDS[0], instructions.commands.clone()),
             ("Edit", instructions.edits.iter().map(ToString::to_string).collect()),
@@ -154,7 +163,7 @@ impl Cluster {
         let known = self.analysis.risks(&self.subject);
         let new =
             fixed.analysis.risks(&fixed.subject).into_iter().filter(|risk| known.iter().all(|it| it.id != risk.id));
-        new.map(|risk| format!("{} {}", risk.cause, risk.fix)).collect()
+        new.map(|risk| format!("{} {} [{}]", risk.cause, risk.fix, risk.id)).collect()
     }
 
     pub(super) fn price(&self, found: &Recommendation) -> Vec<String> {

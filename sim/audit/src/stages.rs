@@ -5,9 +5,11 @@ use faultline_campaigns::audit::failure::Failure;
 use faultline_campaigns::audit::sample::STAND_IN;
 use faultline_campaigns::audit::{Audit, Executor, Matrix, Outcome, search};
 use faultline_report::report::answer::not_simulated;
+use faultline_report::report::gates::Gates;
 use faultline_report::steady::extend_warm_up;
 use faultline_scenario::Scenario;
 
+use super::policy::Policy;
 use super::report::{Cluster, Report, Stage};
 use super::{Error, Input, Pool, Request, capacity, instructions, mirrors, subjects};
 
@@ -33,6 +35,8 @@ impl Report {
             failovers: Vec::new(),
             remarks,
             not_simulated: not_simulated(&scenario),
+            policy: Policy::default(),
+            gates: Gates::default(),
             commands: Vec::new(),
             scenario,
         })

@@ -11,7 +11,6 @@ use faultline_report::report::answer::Status;
 use faultline_report::report::marks::Marks;
 use faultline_scenario::census::{ACKS, Platform};
 use faultline_scenario::not_simulated::{affects_failover, first_few};
-use faultline_types::defect::Defect;
 
 use super::capacity::Replication;
 use super::mirrors::Failover;
@@ -42,6 +41,11 @@ impl Report {
             let goal = miss.map_or_else(|| "met".to_owned(), |miss| format!("missed: {miss}"));
             return ("FAIL", format!("an invariant was violated in {violated}{marks}; the goal was {goal}"));
         }
+        if miss.is_none()
+            && let Some(denied) = self.denied().first()
+        {
+            return ("FAIL", format!("{denied}; the goal was met{marks}"));
+        }
         if let Some(miss) = miss {
             return ("GOAL MISSED", miss + &marks);
         }
@@ -60,14 +64,12 @@ impl Report {
         });
         let has_guesses = self.clusters.iter().any(|cluster| !cluster.subject.census.guesses.is_empty())
             || !self.replication.is_empty();
-        let risks = self.clusters.iter().flat_map(|cluster| cluster.analysis.risks(&cluster.subject));
-        // No setting avoids this bug, so it is listed but does not qualify the verdict.
-        let risks = risks.filter(|risk| risk.id != Defect::MetadataStarvation.word()).count();
+        let risks = self.clusters.iter().flat_map(|cluster| self.warnings(cluster)).count();
         if has_guesses {
             text += ", if the assumptions below hold";
         }
         if risks > 0 {
-            text += &format!(", with {}", many(risks as u64, "risk"));
+            text += &format!(", with {}", many(risks as u64, "warning"));
         }
         let caveats = current.into_iter().chain(self.replication.iter().filter_map(Replication::caveat));
         let caveats: Vec<String> = caveats.take(1).chain(self.lines(Cluster::harm)).collect();
@@ -111,8 +113,11 @@ impl Report {
             ("Goal", [vec![self.goal()], self.lines(|cluster| Vec::from_iter(relies(cluster)))].concat()),
             ("Assumed", self.guesses()),
             ("Steps", self.lines(|cluster| Vec::from_iter(cluster.steps()))),
-            ("Today", self.lines(|cluster| cluster.current().map(Finding::text).collect())),
-            ("At risk", self.lines(|cluster| cluster.weaknesses(true))),
+            (
+                "Today",
+                self.lines(|cluster| cluster.current().map(|it| self.with_id(it.text(), it.problem.id())).collect()),
+            ),
+            ("Error", self.lines(|cluster| self.weaknesses(cluster, |finding| finding.misses_goal))),
             ("Capacity", self.replication.iter().map(Replication::text).collect()),
             ("Catch-up", self.replication.iter().flat_map(Replication::recoveries).collect()),
         ]);
@@ -132,9 +137,12 @@ impl Report {
                 many(it.lost_records, "record")
             )
         };
+        let headline = self.headline();
+        let denied = self.denied().into_iter().filter(|text| repeats_marks || !headline.contains(text)).collect();
         let missed = many(self.clusters.iter().flat_map(Cluster::missed).count() as u64, "failure");
         vec![
             ("Simulated", Vec::from_iter(repeats_marks.then(|| format!("goal missed in {missed}{}", self.marks())))),
+            ("Denied", denied),
             ("Failover", self.failovers.iter().map(Failover::text).collect()),
             ("Violation", self.lines(|cluster| cluster.violated().map(violation).collect())),
             ("Cause", self.lines(Cluster::causes)),
@@ -151,13 +159,44 @@ impl Report {
         let missed = self.failovers.iter().filter(|failover| failover.meets_goal == Some(false));
         fixes
             .extend(missed.flat_map(|failover| failover.fixes(&self.goal)).map(|fix| format!("(not simulated) {fix}")));
-        let risks = |cluster: &Cluster| {
-            let mut ids: Vec<&str> = cluster.analysis.risks(&cluster.subject).iter().map(|risk| risk.id).collect();
-            ids.dedup();
-            Vec::from_iter((!ids.is_empty()).then(|| ids.join(", ")))
+        let warnings = |cluster: &Cluster| {
+            let mut lines = self.weaknesses(cluster, |it| !it.misses_goal && it.problem == Problem::Bootstrap);
+            let risks = self.warnings(cluster).into_iter();
+            lines.extend(risks.map(|risk| self.with_id(format!("{} {}", risk.cause, risk.fix), risk.id)));
+            lines
         };
         let limits = self.scenario.not_simulated().into_iter().filter(affects_failover).map(|entry| entry.to_string());
-        vec![("Fix", fixes), ("Risks", self.lines(risks)), ("Not simulated", limits.collect())]
+        vec![("Fix", fixes), ("Warning", self.lines(warnings)), ("Not simulated", limits.collect())]
+    }
+
+    /// Describes the findings of the design that are `wanted`. Of those that differ only in
+    /// the site, the first is spelled out.
+    pub(super) fn weaknesses(&self, cluster: &Cluster, wanted: fn(&Finding) -> bool) -> Vec<String> {
+        let findings =
+            cluster.analysis.findings.iter().filter(|finding| !finding.problem.is_current() && wanted(finding));
+        let mut lines: Vec<(&Finding, Vec<String>)> = Vec::new();
+        for finding in findings {
+            let topics = &finding.affected.topics;
+            let is_alike = |it: &Finding| {
+                it.problem == finding.problem && !topics.is_empty() && it.affected.topics.keys().eq(topics.keys())
+            };
+            let Some((_, others)) = lines.iter_mut().find(|(first, _)| is_alike(first)) else {
+                lines.push((finding, Vec::new()));
+                continue;
+            };
+            let count = match finding.affected.count(&cluster.subject) {
+                _ if !finding.affected.is_exact() => String::new(),
+                1 => finding.affected.text(&cluster.subject) + " ",
+                count => many(count, "partition") + " ",
+            };
+            others.extend(finding.losses.iter().map(|loss| format!("{count}without {}", loss.name(&cluster.subject))));
+        }
+        let line = |(first, others): (&Finding, Vec<String>)| {
+            let likewise =
+                if others.is_empty() { String::new() } else { format!(" Likewise {}.", others.join(", and ")) };
+            self.with_id(first.text() + &likewise, first.problem.id())
+        };
+        lines.into_iter().map(line).collect()
     }
 
     /// Returns the guesses. One that all clusters share is stated once.
@@ -246,37 +285,6 @@ impl Cluster {
         Some(format!(
             "The audit is of the state after the scenario's steps; `sim run` rehearses them. Before them, {before}."
         ))
-    }
-
-    /// Describes the findings of the design that the first screen shows, or the others. Of those that differ only in
-    /// the site, the first is spelled out.
-    pub(super) fn weaknesses(&self, is_urgent: bool) -> Vec<String> {
-        let findings =
-            self.analysis.findings.iter().filter(|it| {
-                !it.problem.is_current() && (it.misses_goal || it.problem == Problem::Bootstrap) == is_urgent
-            });
-        let mut lines: Vec<(&Finding, Vec<String>)> = Vec::new();
-        for finding in findings {
-            let topics = &finding.affected.topics;
-            let is_alike = |it: &Finding| {
-                it.problem == finding.problem && !topics.is_empty() && it.affected.topics.keys().eq(topics.keys())
-            };
-            let Some((_, others)) = lines.iter_mut().find(|(first, _)| is_alike(first)) else {
-                lines.push((finding, Vec::new()));
-                continue;
-            };
-            let count = match finding.affected.count(&self.subject) {
-                _ if !finding.affected.is_exact() => String::new(),
-                1 => finding.affected.text(&self.subject) + " ",
-                count => many(count, "partition") + " ",
-            };
-            others.extend(finding.losses.iter().map(|loss| format!("{count}without {}", loss.name(&self.subject))));
-        }
-        let line = |(first, others): (&Finding, Vec<String>)| match others.is_empty() {
-            true => first.text(),
-            false => format!("{} Likewise {}.", first.text(), others.join(", and ")),
-        };
-        lines.into_iter().map(line).collect()
     }
 
     /// Returns the known bugs, and the causes of the misses that no finding explains.

@@ -241,8 +241,9 @@ pub fn failure(plan: &Plan, dir: &Path, commands: &[(&'static str, &str)]) -> Op
         ControlFlow::Continue(())
     });
     let (invariant, ..) = finished.judgement.first_broken(finished.outcome.ended)?;
-    let page =
-        page::with_reruns(collector, &finished, |result| _ = advice::complete(plan, &finished, result, Budget::QUICK));
+    let page = page::with_reruns(collector, &finished, |result, _| {
+        _ = advice::complete(plan, &finished, result, Budget::QUICK)
+    });
     let name = &plan.scenario.name;
     let file = |extension: &str| dir.join(format!("{name}-{seed}.{extension}"));
     let written = |path: PathBuf, written: Result<(), FileError>| match written {

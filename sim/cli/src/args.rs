@@ -68,7 +68,7 @@ pub enum Command {
     ///
     /// Exit status: 0 done, 1 invariant violated or application failed (or goal missed, with --check), 2 bad input.
     Audit(AuditArgs),
-    /// Run a scenario once: verdict, client impact, causes and timeline.
+    /// Run a scenario once: what happened, what it cost, and why.
     Run(RunArgs),
     /// Put your own Kafka clients through a simulated cluster's faults.
     ///
@@ -140,8 +140,8 @@ pub enum Command {
     ///
     /// Exit status: 0 all faults exported, 1 the target tool cannot express some of them, 2 bad input.
     Export(ExportArgs),
-    /// List the invariants with their sources, or describe one.
-    #[command(name = "invariants", alias = "laws")]
+    /// Describe a finding, invariant or known bug by its id, or list all.
+    #[command(name = "findings", aliases = ["invariants", "laws"])]
     Laws(InvariantsArgs),
     /// Run a scenario's fault schedule on real hosts.
     #[command(subcommand)]

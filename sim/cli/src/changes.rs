@@ -23,7 +23,7 @@ pub struct Changes {
     #[arg(long, help_heading = HEADING)]
     pub rate: Option<u32>,
     /// Tolerate violations of this invariant and keep looking for others. Repeatable.
-    #[arg(long = "known-violation", alias = "known-breach", value_name = "INVARIANT", help_heading = HEADING)]
+    #[arg(long = "known-violation", alias = "known-breach", value_name = "INVARIANT", hide = true)]
     pub known_breaches: Vec<String>,
 }
 
@@ -31,7 +31,8 @@ impl Changes {
     /// Returns the changes that apply to each cluster.
     pub(super) fn of_workload(&self) -> WorkloadChanges {
         let Self { topics, partitions, rate, .. } = *self;
-        WorkloadChanges { topics, partitions, rate, known_violations: self.known_breaches.clone() }
+        let known_violations = [self.known_breaches.clone(), super::gate::policy().invariants()].concat();
+        WorkloadChanges { topics, partitions, rate, known_violations }
     }
 
     /// Returns whether any change was given.

@@ -157,10 +157,11 @@ fn render_chart<'a>(
         let stderr_text = String::from_utf8_lossy(&output.stderr);
         // That advice names a flag of Helm's, not of ours.
         let why = stderr_text.replace("Use --debug flag to render out invalid YAML", "");
-        return Err(bad(format!(
-            "`{command}` failed: {}\nIf the chart needs values, pass their file too.",
-            why.trim()
-        )));
+        let remedy = match why.contains("helm dependency") {
+            true => format!("Run `helm dependency build {}` first.", quoted([chart.to_string_lossy()])),
+            false => "If the chart needs values, pass their file too.".to_owned(),
+        };
+        return Err(bad(format!("`{command}` failed: {}\n{remedy}", why.trim())));
     }
     let text = String::from_utf8(output.stdout).map_err(|error| bad(error.to_string()))?;
     Ok(Some((command, text)))

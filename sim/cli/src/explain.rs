@@ -20,6 +20,7 @@ use faultline_report::report::command::{command, name};
 use faultline_report::report::gates::{Gates, is_gate};
 use faultline_report::report::outcome::{Reporter, RunReport};
 use faultline_report::report::split_brain::SplitBrains;
+use faultline_report::report::summary::Summary;
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::{failure, transactions, verdict};
 use faultline_report::rerun::Budget;
@@ -116,7 +117,7 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     let is_changeable = plan.scenario.applications.is_none();
     let mut out = output::report(Format::Text);
     let mut head = String::new();
-    verdict::rows(&mut head, "Verdict", [verdict::headline(&result)]);
+    verdict::rows(&mut head, "Verdict", [Summary::new(&plan, &finished, &timeline).headline(&result)]);
     verdict::rows(&mut head, "Invariant", invariant.map(|(invariant, _)| invariant.description().to_owned()));
     verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
     write!(out, "{head}")?;

@@ -1,7 +1,9 @@
 //! Flags that turn a command into a CI gate.
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
+use clap::error::ErrorKind;
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, ValueEnum, value_parser};
+use faultline_audit::policy::{Policy, Scope};
 use faultline_record::record::Outcome;
 use faultline_report::report::gates::{Gates, is_gate};
 use faultline_report::report::limits::Limits;
@@ -9,15 +11,15 @@ use faultline_scenario::Scenario;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::time::Span;
 
-use super::Failure;
 use super::changes::length;
+use super::{Failure, command_line};
 
 /// Limits on the impact of each run.
 #[derive(Clone, Copy, Debug, Default, Args)]
 #[command(next_help_heading = HEADING, args = newer_gates())]
 pub struct GateArgs {
     /// Fail the command if a run has one of these results, separated by commas. A FAIL always does.
-    #[arg(long, value_name = "RESULT", value_parser = fail_on(), value_delimiter = ',', action = ArgAction::Append)]
+    #[arg(long, hide = true, value_name = "RESULT", value_parser = fail_on(), value_delimiter = ',', action = ArgAction::Append)]
     pub fail_on: Option<FailOn>,
     /// Maximum write outage, such as `35s`: the time for which any one producer is unable to write to any one
     /// partition. It also limits the outage of every operation that guests measure.
@@ -44,11 +46,13 @@ pub enum FailOn {
 const MAX_READ_OUTAGE: &str = "max-read-outage";
 const MAX_DUPLICATES: &str = "max-duplicates";
 const MAX_LAG: &str = "max-lag";
-const HEADING: &str = "CI gates (exit status 1 if a run misses one)";
+pub(super) const HEADING: &str = "CI gates (exit status 1 if a run misses one)";
 const FAIL_ON: &str = "fail_on";
 const DEGRADED: &str = "degraded";
 const SPLIT_BRAIN: &str = "split-brain";
 const NO_RECOVERY: &str = "no-recovery";
+pub(super) const ALLOW: &str = "allow";
+pub(super) const DENY: &str = "deny";
 pub(super) const ALLOW_KNOWN_BUGS: &str = "allow-known-bugs";
 
 /// Parses a value of `--fail-on`. The released [`FailOn`] lacks the newer ones, so [`read`] takes the words as typed.
@@ -77,9 +81,24 @@ pub(super) fn of_one_run() -> Vec<Arg> {
     gates.map(|gate| gate.clone().help_heading("Gates (they replace that of a replay file)")).collect()
 }
 
+/// Returns the gates that an audit has besides its goal.
+pub(super) fn of_audit() -> Vec<Arg> {
+    let command = GateArgs::augment_args(Command::new(""));
+    let is_new = |gate: &&Arg| !["max_outage", "max_lost", MAX_DUPLICATES].contains(&gate.get_id().as_str());
+    command.get_arguments().filter(is_new).map(|gate| gate.clone().help_heading(HEADING)).collect()
+}
+
+/// Returns the findings that the command line allows and denies.
+pub(super) fn policy() -> Policy {
+    Policy::new(command_line::values(ALLOW), command_line::values(DENY))
+}
+
 /// Returns the gates that the released [`GateArgs`] has no fields for.
-fn newer_gates() -> [Arg; 3] {
+fn newer_gates() -> [Arg; 5] {
     let option = |name: &'static str| Arg::new(name).long(name);
+    let ids = |name, parse: fn(&str) -> Result<String, String>| {
+        option(name).value_name("ID").value_parser(parse).value_delimiter(',').action(ArgAction::Append)
+    };
     [
         option(MAX_READ_OUTAGE).value_name("SPAN").value_parser(span).help(
             "Maximum read outage, such as `55s`: the time for which any one consumer, group or mirror is unable to \
@@ -96,10 +115,15 @@ fn newer_gates() -> [Arg; 3] {
             .require_equals(true)
             .value_delimiter(',')
             .action(ArgAction::Append)
-            .help(
-                "Report a failure that reruns prove to come from known bugs, without failing the command. Takes all \
-                 bugs, or those named, separated by commas",
-            ),
+            .hide(true),
+        ids(ALLOW, Policy::allowable).help(
+            "Do not fail for these findings: known bugs, `known-bugs` for all, invariants, or those of an audit. Reruns \
+             must prove that a failure comes from the bugs. `sim findings` lists the ids",
+        ),
+        ids(DENY, Policy::deniable).help(
+            "Fail for these findings, such as `split-brain`, `failed-sends` or `min-isr-1`. `degraded` stands for every \
+             warning of a run",
+        ),
     ]
 }
 
@@ -122,7 +146,23 @@ pub(super) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
     if !takes(FAIL_ON) {
         return Ok(Gates::default());
     }
-    let GateArgs { max_outage, max_lost, min_availability, .. } = GateArgs::from_arg_matches(matches)?;
+    let ids = |id| matches.get_many::<String>(id).into_iter().flatten().cloned().collect();
+    let policy = Policy::new(ids(ALLOW), ids(DENY));
+    let scope = match command.get_name() {
+        "audit" if matches.contains_id("command") => Scope::Application,
+        "audit" if matches.get_flag("migration") => Scope::Migration,
+        "audit" => Scope::Cluster,
+        "serve" => Scope::Session,
+        "merge" => Scope::Stored,
+        _ => Scope::Run,
+    };
+    policy.check(scope).map_err(|why| clap::Error::raw(ErrorKind::InvalidValue, why))?;
+
+    // The audit's own limits on these figures are part of its goal.
+    let is_audit = command.get_name() == "audit";
+    let limit = |id| matches.get_one::<u64>(id).copied();
+    let max_outage = matches.get_one("max_outage").copied().filter(|_| !is_audit);
+    let (max_lost, min_availability) = (limit("max_lost").filter(|_| !is_audit), limit("min_availability"));
     let fails_on = |word: &str| matches.get_raw(FAIL_ON).into_iter().flatten().any(|typed| typed == word);
     let fail_on_degraded = fails_on(DEGRADED);
     let named = takes(ALLOW_KNOWN_BUGS).then(|| matches.get_many::<Defect>(ALLOW_KNOWN_BUGS)).flatten();
@@ -132,15 +172,15 @@ pub(super) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         let all: Defects = Defect::ALL.iter().copied().collect();
         all.iter().filter(|bug| !named.is_empty() && !named.contains(bug)).fold(all, Defects::without)
     });
-    Ok(Gates {
+    Ok(policy.add_to(Gates {
         limits: Limits { fail_on_degraded, max_outage, max_lost, min_availability_ppm: min_availability },
         max_read_outage: matches.get_one(MAX_READ_OUTAGE).copied(),
-        max_duplicates: matches.get_one(MAX_DUPLICATES).copied(),
+        max_duplicates: limit(if is_audit { "max_duplicates" } else { MAX_DUPLICATES }),
         max_lag: takes(MAX_LAG).then(|| matches.get_one(MAX_LAG).copied()).flatten(),
         fail_on_split_brain: fails_on(SPLIT_BRAIN),
         fail_on_no_recovery: fails_on(NO_RECOVERY),
         allowed_bugs,
-    })
+    }))
 }
 
 /// Parses gates that were stored as words.
@@ -184,7 +224,7 @@ pub(super) fn check(gates: &Gates, scenario: &Scenario) -> Result<(), Failure> {
         }
         Gates { max_read_outage: Some(_), .. } => ("--max-read-outage measures Kafka consumers", "use --max-outage"),
         Gates { fail_on_split_brain: true, .. } => {
-            ("--fail-on split-brain counts Kafka controllers", "check for a second leader with an invariant")
+            ("--deny split-brain counts Kafka controllers", "check for a second leader with an invariant")
         }
         _ => return Ok(()),
     };

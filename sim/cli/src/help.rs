@@ -12,15 +12,17 @@ struct Group {
     names: &'static [&'static str],
 }
 
-/// The commands that most users need. `-h` describes these, and only names the others.
-const MAIN: Group = Group { heading: "Start here", names: &["audit", "run", "fuzz", "serve"] };
+/// The commands that most users need. `-h` shows only these.
+const MAIN: Group = Group {
+    heading: "Start here",
+    names: &["audit", "run", "compare", "outcomes", "fuzz", "explain", "findings", "import", "serve", "bridge"],
+};
 
 const OTHERS: &[Group] = &[
-    Group { heading: "Debug a run", names: &["explain", "report", "replay", "shrink", "diff", "odds"] },
-    Group { heading: "Compare designs", names: &["compare", "outcomes", "dr"] },
-    Group { heading: "Run many seeds", names: &["survey", "merge"] },
-    Group { heading: "Use real systems", names: &["import", "export", "bridge"] },
-    Group { heading: "Explore the models", names: &["scenarios", "invariants", "defects", "fidelity"] },
+    Group { heading: "Debug a run", names: &["report", "replay", "shrink", "diff", "odds"] },
+    Group { heading: "Run many seeds", names: &["survey", "merge", "dr"] },
+    Group { heading: "Use other tools", names: &["export"] },
+    Group { heading: "Explore the models", names: &["scenarios", "defects", "fidelity"] },
     Group { heading: "Set up your shell", names: &["completions", "man"] },
 ];
 
@@ -40,13 +42,6 @@ impl Group {
         }
         text + "\n"
     }
-
-    /// Formats the group as one line of names.
-    fn line(&self, root: &Command) -> String {
-        let literal = root.get_styles().get_literal();
-        let names: Vec<_> = self.commands(root).map(Command::get_name).collect();
-        format!("{:<20} {literal}{}{literal:#}\n", format!("{}:", self.heading), names.join(", "))
-    }
 }
 
 /// Replaces the lists of commands and options in the help of `root` with the groups. Man pages and completions are
@@ -54,12 +49,11 @@ impl Group {
 pub(super) fn grouped(root: Command) -> Command {
     let sim = name();
     let main = MAIN.section(&root);
-    let lines: String = OTHERS.iter().map(|group| group.line(&root)).collect();
     let sections: String = OTHERS.iter().map(|group| group.section(&root)).collect();
     let options = format!("`{sim} COMMAND --help` lists a command's options.");
     let long_about = root.get_long_about().map(ToString::to_string).unwrap_or_default();
     root.help_template("{about}\n\n{usage-heading} {usage}{after-help}")
         .long_about(textwrap::fill(&long_about, WIDTH))
-        .after_help(format!("{main}{lines}\n`{sim} --help` describes every command.\n{options}"))
+        .after_help(format!("{main}`{sim} COMMAND -h` has examples, and `{sim} --help` all commands."))
         .after_long_help(format!("{main}{sections}{options}\n`{sim} --version` prints the build."))
 }

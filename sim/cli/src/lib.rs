@@ -200,7 +200,7 @@ pub fn main() -> ExitCode {
         Some(Command::Run(args)) => run::run(&args, &gates),
         Some(Command::Audit(mut args)) => {
             of_audit.find_scenario(&mut args)?;
-            audit::audit(&args, &of_audit)
+            audit::audit(&args, &of_audit, &gates)
         }
         Some(Command::Serve(args)) => serve::serve(&args, &of_serve, &gates),
         Some(Command::Replay(args)) => replay::replay(&args),

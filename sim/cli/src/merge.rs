@@ -72,7 +72,7 @@ fn triage(session: &mut Session, spec: &Spec, gates: Gates) -> Result<(), Failur
     let fingerprints: BTreeMap<u64, u64> = pending.map(|result| (result.seed, result.fingerprint)).collect();
     let Some(last) = fingerprints.keys().next_back() else { return Ok(()) };
     if spec.build != faultline_report::build_identity() {
-        session.print(format_args!("warning: --allow-known-bugs allows no failure that build {} stored", spec.build));
+        session.print(format_args!("warning: known bugs are allowed in no failure that build {} stored", spec.build));
         return Ok(());
     }
     let task = Task { spec: Spec { to: Some(last + 1), ..spec.clone() }, measured, gates, shards: 1 };

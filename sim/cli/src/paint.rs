@@ -19,6 +19,9 @@ pub(super) fn painted(line: &str) -> Cow<'_, str> {
         ("GOAL MET", style().green()),
     ] {
         if line.strip_prefix(status).is_some_and(|rest| rest.starts_with("  ")) {
+            // The colour follows the consequence, so lasting harm is red whatever the status.
+            let is_lasting = Mark::ALL.iter().any(|mark| line[status.len()..].trim_start().starts_with(mark.label()));
+            let style = if is_lasting { style.red() } else { style };
             return with_marks(first(line, status.len(), &style.bold()).into_owned()).into();
         }
     }

@@ -11,6 +11,7 @@ use faultline_types::time::Span;
 use super::changes::{Changes, length};
 use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
+use super::gate;
 use super::repeat::RepeatCommand;
 use super::replay_file::ReplayFile;
 use super::{Failure, defects, output};
@@ -53,8 +54,11 @@ impl Selection<'_> {
 
     /// Returns the run in a replay file, or a run of the scenario. The default seed is the same as for `sim run`.
     pub(super) fn run(&self, seed: Option<u64>, start_up_seed: Option<u64>) -> Result<(Plan, Source), Failure> {
-        let has_changes =
-            start_up_seed.is_some() || self.cluster.is_given() || self.cut.is_given() || self.changes.is_any();
+        let has_changes = gate::policy().changes_scenario()
+            || start_up_seed.is_some()
+            || self.cluster.is_given()
+            || self.cut.is_given()
+            || self.changes.is_any();
         if let Some(named) = self.named
             && let Some(file) = ReplayFile::named(named, seed, has_changes)?
         {
@@ -109,6 +113,7 @@ pub(super) fn change(scenario: &mut Scenario, changes: &Changes) -> Result<(), F
     if let Some(text) = &changes.duration {
         scenario.phases.faults = duration(scenario, text)?;
     }
+    gate::policy().bound(scenario);
     changes.of_workload().apply(scenario).map_err(Failure::Input)?;
     extend_warm_up(scenario).map_err(Failure::Input)
 }

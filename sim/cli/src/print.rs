@@ -12,6 +12,7 @@ use faultline_report::report::answer::Status;
 use faultline_report::report::gates::Gates;
 use faultline_report::report::json::{JsonLines, write_now, write_report};
 use faultline_report::report::outcome::{Reporter, RunReport};
+use faultline_report::report::summary::Summary;
 use faultline_report::report::{text, verdict};
 use faultline_report::rerun::Budget;
 use faultline_report::rerun::allowance::{self, Allowance};
@@ -39,8 +40,8 @@ pub struct OutputFlags {
     /// Print only the verdict, and nothing if it is PASS.
     #[arg(long, short)]
     pub quiet: bool,
-    /// Print all invariants, expectations and causes, as well as the settings that were ignored.
-    #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose", conflicts_with = "quiet")]
+    /// Also print the timeline, the metrics, and all findings, causes and invariants.
+    #[arg(long = "verbose", short = 'v', aliases = ["invariants", "laws"])]
     pub laws: bool,
 }
 
@@ -79,20 +80,27 @@ pub(super) fn print_text(
     let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
     let OutputFlags { quiet, laws: verbose, .. } = flags.output;
     if !quiet || report.result.status() != Status::Pass {
-        reruns::print_verdict(plan, &finished, &mut report.result, budget, verbose, out)?;
+        let summary = Summary::new(plan, &finished, &report.timeline);
+        reruns::print_verdict(&summary, (plan, &finished), &mut report.result, budget, verbose, out)?;
         let mut refusal = String::new();
         verdict::rows(&mut refusal, "Bugs", allowance.as_ref().and_then(Allowance::refusal).map(str::to_owned));
         write!(out, "{refusal}")?;
-        if !quiet {
+        if verbose && !quiet {
             // The details list the steps, with their results.
             let mut faults = plan.schedule.clone();
             faults.faults.retain(|timed| timed.fault.operation().is_none());
             write!(out, "\n{notes}{}", text::header(&plan.scenario, plan.seeds, &faults))?;
-            write!(out, "{}", report.details(&finished, verbose))?;
+            write!(out, "{}", report.details(&finished, true))?;
+        } else if !quiet {
+            write!(out, "\n{notes}{}", text::short_header(&plan.scenario, plan.seeds, &plan.schedule))?;
+            write!(out, "{}{}", summary.faults(&report.result), report.tables(&finished))?;
         }
         let file = kept.as_ref().ok().and_then(Option::as_deref);
         let seeds = plan.seeds.flags();
         write!(out, "{}", text::next(&finished, &again.with(&seeds), &again.page().with(&seeds), file))?;
+        if !verbose {
+            write!(out, "{}", text::next_step("timeline", &again.with(&format!("{seeds} -v"))))?;
+        }
         let is_clean = finished.outcome.violation.is_none();
         if is_clean && report.result.findings().iter().any(|effect| effect.status == Status::Degraded) {
             write!(out, "{}", text::next_step("trace the cause", &again.explain().with(&seeds)))?;
@@ -137,7 +145,10 @@ pub(super) fn print_json(
     let file = kept.as_ref().ok().cloned().flatten();
     let exit = exit.with_output_errors(kept.err());
     let result = &mut report.result;
-    write_now(&mut lines, &[json!({"type": "headline", "status": result.status(), "headline": result.headline()})]);
+    let summary = Summary::new(plan, &finished, &report.timeline).headline(result);
+    let line =
+        json!({"type": "headline", "status": result.status(), "headline": result.headline(), "summary": summary});
+    write_now(&mut lines, &[line]);
     if let Some(allowance) = allowance {
         let line = json!({"type": "known_bugs", "allowed": allowance.bugs(), "not_allowed": allowance.refusal()});
         write_now(&mut lines, &[line]);

@@ -10,14 +10,12 @@ use std::path::{Path, PathBuf};
 
 use clap::parser::ValueSource;
 use clap::{Arg, Command};
+use faultline_audit::policy::{KNOWN_BUGS, Policy, Scope};
 use faultline_import::PROJECT_FILE;
-use faultline_invariants::Invariant;
 use faultline_report::report::command::{command, quoted};
-use faultline_scenario::nearest::{after_hint, hint};
 use faultline_scenario::yaml::{self, Fields, Item, node, scalar};
-use faultline_types::defect::Defect;
 
-use super::gate::ALLOW_KNOWN_BUGS;
+use super::gate::{ALLOW, DENY};
 use super::{Failure, command_line, input, output};
 
 /// Keys that describe the cluster. Each is the id of its option.
@@ -27,8 +25,8 @@ const OF_CLUSTER: [&str; 7] =
 const COMMANDS: [&str; 8] = ["audit", "fuzz", "run", "survey", "explain", "report", "compare", "outcomes"];
 /// The options that name something else to run, as any positional argument does.
 const SUBJECTS: [&str; 6] = ["scenario", "cluster", "server-properties", "mm2-properties", "bootstrap-server", "on"];
-/// The id under `accept` that stands for all known bugs.
-const KNOWN_BUGS: &str = "known-bugs";
+/// Keys of the goal's limits.
+const LIMITS: [&str; 5] = ["max_outage", "max_lost", "max_read_outage", "max_duplicates", "min_availability"];
 /// The failures of an audit that concern one host. The others concern a site.
 const OF_HOSTS: [&str; 3] = ["broker-killed", "controller-killed", "rolling-restart"];
 
@@ -45,7 +43,8 @@ struct Project {
     cluster: Vec<Setting>,
     survive: Vec<String>,
     limits: Vec<Setting>,
-    accepted: Vec<Setting>,
+    /// The allowed and the denied findings.
+    findings: Vec<Setting>,
 }
 
 /// Returns the words that the project file adds to a command line, and says so on standard error. There are none if
@@ -76,14 +75,11 @@ pub(super) fn words(root: &Command, typed: &[OsString]) -> Result<Vec<String>, F
     let mut words = Vec::new();
     for (long, value) in project.settings(name, has("migration")) {
         let is_taken = subcommand.get_arguments().any(|option| option.get_long() == Some(&long));
-        // These two add up, and a later value wins.
-        if !is_taken || has(&long) && long != "set" && long != "known-violation" {
+        // These add up.
+        if !is_taken || has(&long) && !["set", ALLOW, DENY].contains(&long.as_str()) {
             continue;
         }
-        match value {
-            Some(value) if long == ALLOW_KNOWN_BUGS => words.push(format!("--{long}={value}")),
-            value => words.extend([format!("--{long}")].into_iter().chain(value)),
-        }
+        words.extend([format!("--{long}")].into_iter().chain(value));
     }
     output::print_stderr(format_args!("Using {}: {}", path.display(), quoted(&words)));
     Ok(words)
@@ -126,7 +122,10 @@ impl Project {
                 project.read_goal(&goal, audit);
             }
             for entry in fields.optional("accept").iter().flat_map(Item::list) {
-                project.accepted.extend(accepted(&entry));
+                project.findings.extend(accepted(&entry, audit));
+            }
+            for id in fields.optional(DENY).iter().flat_map(Item::list) {
+                project.findings.extend(checked(&id, DENY, audit).map(|id| setting(DENY, id)));
             }
             fields.finish();
             project
@@ -153,29 +152,38 @@ impl Project {
         for kind in fields.optional("survive").iter().flat_map(Item::list) {
             self.survive.extend(checked(&kind, "survive", audit).map(str::to_owned));
         }
-        self.limits.extend(["max_outage", "max_lost"].into_iter().filter_map(|key| option(&mut fields, key, audit)));
+        self.limits.extend(LIMITS.into_iter().filter_map(|key| option(&mut fields, key, audit)));
         fields.finish();
     }
 
     /// Returns the options for a command.
     fn settings(self, command: &str, is_migration: bool) -> Vec<Setting> {
         let mut all = self.cluster;
-        let (bugs, invariants): (Vec<_>, Vec<_>) =
-            self.accepted.into_iter().partition(|(it, _)| it == ALLOW_KNOWN_BUGS);
-        all.extend(invariants);
+        // A finding that a command never reports is no mistake here, since the file is for all commands.
+        let scope = match command {
+            "audit" if is_migration => Scope::Migration,
+            "audit" => Scope::Cluster,
+            _ => Scope::Run,
+        };
+        for (name, id) in self.findings {
+            let ids = Vec::from_iter(id.clone());
+            let policy = if name == ALLOW { Policy::new(ids, Vec::new()) } else { Policy::new(Vec::new(), ids) };
+            if policy.check(scope).is_ok() {
+                all.push((name, id));
+            }
+        }
         if command == "audit" {
             all.push(("check".to_owned(), None));
             if !self.survive.is_empty() && !is_migration {
                 all.push(setting("survive", self.survive.join(",")));
             }
-            all.extend(self.limits);
+            // The audit of a migration has only the limits of the goal.
+            all.extend(
+                self.limits
+                    .into_iter()
+                    .filter(|(name, _)| !is_migration || ["max-outage", "max-lost"].contains(&&**name)),
+            );
             return all;
-        }
-
-        // Naming some bugs would narrow the allowance for all.
-        match bugs.iter().find(|(_, name)| name.is_none()) {
-            Some(every) => all.push(every.clone()),
-            None => all.extend(bugs),
         }
         if command == "fuzz" {
             let is_of_hosts = !self.survive.is_empty() && self.survive.iter().all(|it| OF_HOSTS.contains(&it.as_str()));
@@ -210,7 +218,7 @@ fn checked<'a>(item: &Item<'a>, id: &str, audit: &Command) -> Option<&'a str> {
 }
 
 /// Reads an entry of `accept`.
-fn accepted(item: &Item<'_>) -> Option<Setting> {
+fn accepted(item: &Item<'_>, audit: &Command) -> Option<Setting> {
     let mut fields = item.fields();
     let (id, reason) = (fields.required("id"), fields.required("reason"));
     fields.finish();
@@ -219,21 +227,7 @@ fn accepted(item: &Item<'_>) -> Option<Setting> {
         reason.error("expected a sentence that says why this is acceptable");
     }
     let id = id?;
-    let word = id.text("an id")?;
-    if word == KNOWN_BUGS {
-        return Some((ALLOW_KNOWN_BUGS.to_owned(), None));
-    }
-    if super::fuzz::defect(word).is_ok() {
-        return Some(setting(ALLOW_KNOWN_BUGS, word));
-    }
-    if Invariant::named(word).is_some() {
-        return Some(setting("known-violation", word));
-    }
-    let bugs = Defect::ALL.iter().map(|defect| defect.word());
-    let hint = hint(word, bugs.chain(Invariant::ALL.iter().map(|invariant| invariant.name())).chain([KNOWN_BUGS]));
-    let valid = format!("expected `{KNOWN_BUGS}`, or a name from `sim defects list` or `sim invariants`");
-    id.error(format!("unknown id `{word}`{}", after_hint(&hint, &valid)));
-    None
+    Some(setting(ALLOW, checked(&id, ALLOW, audit)?))
 }
 
 /// Writes a project file for these files, with the options of the command line. `sites` is the cluster's number of sites.

@@ -1,12 +1,13 @@
 //! Builds the command lines that repeat a run.
 
 use clap::{Args, Command};
+use faultline_audit::policy::Policy;
 use faultline_report::report::command::command;
 use serde::{Deserialize, Serialize};
 
 use super::args::RunFlags;
 use super::command_line;
-use super::gate::GateArgs;
+use super::gate::{ALLOW, DENY, GateArgs};
 use super::input::STANDARD_INPUT;
 use super::print::OutputFlags;
 
@@ -86,7 +87,16 @@ impl RepeatCommand {
         while let Some(word) = rest.next() {
             match gate(&word) {
                 Some(option) if option.is_require_equals_set() => gates.push(word),
-                Some(_) => gates.extend([word].into_iter().chain(rest.next())),
+                Some(option) => {
+                    let value = rest.next().unwrap_or_default();
+                    // Such a finding is part of the scenario.
+                    let policy = match option.get_id().as_str() {
+                        ALLOW => Policy::new(vec![value.clone()], Vec::new()),
+                        DENY => Policy::new(Vec::new(), vec![value.clone()]),
+                        _ => Policy::default(),
+                    };
+                    if policy.changes_scenario() { &mut others } else { &mut gates }.extend([word, value]);
+                }
                 None => others.push(word),
             }
         }
@@ -106,7 +116,7 @@ impl RepeatCommand {
 
 /// Returns a pipeline that runs the scenario printed by `sim WORDS`.
 pub(super) fn piped(words: &[String], seed: u64) -> String {
-    let run = ["run", STANDARD_INPUT, "--keep-going", "--seed", &seed.to_string()].map(str::to_owned);
+    let run = ["run", STANDARD_INPUT, "--keep-going", "-v", "--seed", &seed.to_string()].map(str::to_owned);
     format!("{} | {}{}", command(words), command(&run), source(words))
 }
 

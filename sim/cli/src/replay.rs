@@ -14,6 +14,7 @@ use faultline_record::subject::Subject;
 use faultline_report::report::command::command;
 use faultline_report::report::gates::{Gates, is_gate};
 use faultline_report::report::outcome::{Reporter, RunReport};
+use faultline_report::report::summary::Summary;
 use faultline_report::report::text;
 use faultline_report::rerun::Budget;
 use faultline_run::run::{Finished, Run};
@@ -93,7 +94,9 @@ pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
         (Format::Text, None) => {
             write!(out, "{}", comparison.text())?;
             if let Some((finished, report)) = &mut report {
-                reruns::print_verdict(&file.plan(), finished, &mut report.result, budget, false, &mut out)?;
+                let plan = file.plan();
+                let summary = Summary::new(&plan, finished, &report.timeline);
+                reruns::print_verdict(&summary, (&plan, finished), &mut report.result, budget, false, &mut out)?;
                 writeln!(out)?;
             }
             write!(out, "{}{}", header(&file), result(&comparison))?;

@@ -11,7 +11,7 @@ use faultline_report::page::export::{self, OpenMetrics};
 use faultline_report::page::{self, Collector, Command, Item, Page, Row};
 use faultline_report::report::command::command;
 use faultline_report::report::gates::Gates;
-use faultline_report::report::verdict;
+use faultline_report::report::summary::Summary;
 use faultline_report::rerun::Budget;
 use faultline_scenario::Seeds;
 
@@ -114,10 +114,11 @@ pub(super) fn write(args: &ReportArgs, gates: &Gates, out: &mut dyn Write) -> Re
     comparison.iter().try_for_each(|comparison| write!(out, "{}", comparison.text()))?;
     let mut printed = Ok(());
     let mut is_rejected = false;
-    let mut page = page::with_reruns(collector, &finished, |result| {
+    let mut page = page::with_reruns(collector, &finished, |result, timeline| {
         result.enforce(&gates);
         is_rejected = gates.is_any() && gates.rejects(result.status());
-        printed = writeln!(out, "{}", verdict::headline(result)).and_then(|()| out.flush());
+        printed =
+            writeln!(out, "{}", Summary::new(&plan, &finished, timeline).headline(result)).and_then(|()| out.flush());
         if args.kind == Kind::Page {
             advice::complete(&plan, &finished, result, budget);
         }

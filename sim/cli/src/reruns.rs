@@ -2,18 +2,23 @@
 
 use std::env;
 use std::io::Write;
+use std::time::Duration;
 
 use faultline_campaigns::advice::Fixes;
 use faultline_report::plan::Plan;
+use faultline_report::report::summary::Summary;
 use faultline_report::report::verdict;
 use faultline_report::rerun::{Budget, bugs};
 use faultline_report::result::RunResult;
 use faultline_run::run::Finished;
+use indicatif::{ProgressBar, ProgressFinish};
 
 use super::Failure;
 
 /// The environment variable that replaces the bounds on reruns for fixes by a number of reruns.
 const LIMIT: &str = "FAULTLINE_FIX_RERUNS";
+const BUGS: &str = "testing known bugs in reruns";
+const FIXES: &str = "testing fixes in reruns";
 
 /// Returns the budget for fixes: the user's, or else `default`.
 pub(super) fn budget(default: Budget) -> Result<Budget, Failure> {
@@ -27,17 +32,24 @@ pub(super) fn budget(default: Budget) -> Result<Budget, Failure> {
 
 /// Prints the verdict, and flushes each part before the reruns that the next one needs.
 pub(super) fn print_verdict(
-    plan: &Plan,
-    finished: &Finished,
+    summary: &Summary<'_>,
+    (plan, finished): (&Plan, &Finished),
     result: &mut RunResult,
     budget: Budget,
     verbose: bool,
     out: &mut impl Write,
 ) -> Result<(), Failure> {
-    write!(out, "{}", verdict::effects(result, &finished.judgement))?;
-    out.flush()?;
-    print_causes(plan, finished, result, budget, verbose, out)?;
-    Ok(write!(out, "{}", verdict::coverage(result, &finished.judgement, verbose))?)
+    if verbose {
+        writeln!(out, "{}", summary.headline(result))?;
+        write!(out, "{}", verdict::finding_rows(result, &finished.judgement, 0))?;
+        print_causes(plan, finished, result, budget, true, out)?;
+        return Ok(write!(out, "{}", verdict::coverage(result, &finished.judgement, true))?);
+    }
+    write!(out, "{}", summary.opening(result))?;
+    rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
+    write!(out, "{}", summary.why(result))?;
+    rerun(FIXES, out, || Fixes::find(plan, finished, result, budget))?;
+    Ok(write!(out, "{}", summary.closing(result))?)
 }
 
 /// Prints the causes and the fixes.
@@ -49,9 +61,16 @@ pub(super) fn print_causes(
     verbose: bool,
     out: &mut impl Write,
 ) -> Result<(), Failure> {
-    bugs::attribute(plan, finished, result);
+    rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
     write!(out, "{}", verdict::cause_rows(result, verbose))?;
-    out.flush()?;
-    Fixes::find(plan, finished, result, budget);
+    rerun(FIXES, out, || Fixes::find(plan, finished, result, budget))?;
     Ok(write!(out, "{}", verdict::fix_rows(result, verbose))?)
+}
+
+/// Flushes what is known, and shows a spinner on a terminal until `work` is done.
+fn rerun<T>(message: &'static str, out: &mut impl Write, work: impl FnOnce() -> T) -> Result<T, Failure> {
+    out.flush()?;
+    let spinner = ProgressBar::new_spinner().with_message(message).with_finish(ProgressFinish::AndClear);
+    spinner.enable_steady_tick(Duration::from_millis(200));
+    Ok(work())
 }

@@ -16,8 +16,8 @@ struct Short {
 const ALL: &[Short] = &[
     Short {
         path: "audit",
-        options: "cluster bootstrap-server kafka-version set survive max-outage check throughput wan-loss migration \
-                  input-topic output-topic page verbose",
+        options: "cluster bootstrap-server kafka-version set survive max-outage check allow deny throughput wan-loss \
+                  migration page verbose",
         examples: [
             ("Does my cluster survive the loss of a site?", "--cluster conf"),
             ("How long does a site take to catch up?", "--cluster conf --throughput 50MB/s"),
@@ -25,7 +25,7 @@ const ALL: &[Short] = &[
     },
     Short {
         path: "run",
-        options: "seed fault cut cut-site cluster kafka-version set max-outage max-lost record format quiet invariants",
+        options: "seed fault cut cut-site cluster kafka-version set max-outage max-lost deny format quiet verbose",
         examples: [
             ("What does a long GC pause do?", "--fault 'pause broker3 for 20s'"),
             ("Can I stop two brokers together?", "--cluster conf --fault 'stop broker1 broker5'"),
@@ -33,8 +33,7 @@ const ALL: &[Short] = &[
     },
     Short {
         path: "fuzz",
-        options: "cluster kafka-version set fault-budget seeds for profile max-lost max-outage allow-known-bugs out junit \
-                  shard jobs",
+        options: "cluster kafka-version set fault-budget seeds for profile max-lost max-outage allow deny out junit shard",
         examples: [
             ("Search my cluster for lost records", "--cluster conf --fault-budget one-site --max-lost 0"),
             ("Search generated clusters for ten minutes", "--for 10m --out campaign"),
@@ -71,7 +70,7 @@ const ALL: &[Short] = &[
     },
     Short {
         path: "survey",
-        options: "seeds fault cut cluster kafka-version set fail-on max-outage max-lost allow-known-bugs out junit shard jobs",
+        options: "seeds fault cut cluster kafka-version set deny allow max-outage max-lost out junit shard jobs",
         examples: [
             ("Is a rolling restart safe?", "--cluster conf --fault rolling-restart --seeds 20"),
             ("Keep a scenario as a test", "mine.yaml --seeds 20 --max-lost 0"),
@@ -79,7 +78,7 @@ const ALL: &[Short] = &[
     },
     Short {
         path: "compare",
-        options: "vary first-version second-version fault cut cut-site cluster kafka-version set seeds page format",
+        options: "vary fault cut cut-site cluster kafka-version set seeds page format",
         examples: [
             (
                 "Does a shorter timeout shorten an outage?",

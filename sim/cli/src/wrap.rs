@@ -4,15 +4,18 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use faultline_report::report::command::program;
+use textwrap::core::display_width;
 use textwrap::{Options, WordSplitter};
 
 use super::paint::painted;
 
 /// Minimum terminal width for wrapping. Narrower output is left as it is.
 const MIN_WIDTH: usize = 40;
+/// Fewest cells in a row of a table. A line of the timeline has up to three.
+const MIN_COLUMNS: usize = 4;
 
-/// A writer that wraps lines at word boundaries. Tables, plots and commands are not wrapped, so that they stay aligned
-/// and can be pasted.
+/// A writer that wraps lines at word boundaries. A wide table is wrapped within its cells. Plots and commands stay
+/// whole, so that they stay aligned and can be pasted.
 pub(super) struct Wrapped<W: Write> {
     to: W,
     /// Wrapping width; `None` disables wrapping.
@@ -20,6 +23,8 @@ pub(super) struct Wrapped<W: Write> {
     colours: bool,
     /// The incomplete current line.
     line: Vec<u8>,
+    /// The rows of the current table, which are written when it ends.
+    table: Vec<String>,
     /// Prefix that identifies a command line.
     program: String,
 }
@@ -27,12 +32,29 @@ pub(super) struct Wrapped<W: Write> {
 impl<W: Write> Wrapped<W> {
     pub(super) fn new(to: W, width: Option<usize>, colours: bool) -> Self {
         let width = width.filter(|width| *width >= MIN_WIDTH);
-        Self { to, width, colours, line: Vec::new(), program: format!("{} ", program()) }
+        Self { to, width, colours, line: Vec::new(), table: Vec::new(), program: format!("{} ", program()) }
     }
 
     fn write_line(&mut self) -> io::Result<()> {
         let line = std::mem::take(&mut self.line);
         let Ok(text) = str::from_utf8(&line) else { return self.to.write_all(&line) };
+        if self.width.is_some() && text.ends_with('\n') && cells(text).len() >= MIN_COLUMNS {
+            self.table.push(text.to_owned());
+            return Ok(());
+        }
+        self.write_table()?;
+        self.write_text(text)
+    }
+
+    fn write_table(&mut self) -> io::Result<()> {
+        let rows = std::mem::take(&mut self.table);
+        match self.width.and_then(|width| fitted(&rows, width)) {
+            Some(table) => self.to.write_all(table.as_bytes()),
+            None => rows.iter().try_for_each(|row| self.write_text(row)),
+        }
+    }
+
+    fn write_text(&mut self, text: &str) -> io::Result<()> {
         let is_whole = text.contains('|') || text.contains(&self.program);
         let text = match self.width {
             Some(width) if !is_whole => wrapped(text, width),
@@ -71,15 +93,75 @@ impl<W: Write> Drop for Wrapped<W> {
     }
 }
 
+/// Splits a row of a Markdown table, or one whose cells are at least two spaces apart.
+fn cells(line: &str) -> Vec<&str> {
+    match line.trim().strip_prefix('|').and_then(|row| row.strip_suffix('|')) {
+        Some(row) => row.split('|').map(str::trim).collect(),
+        None => line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect(),
+    }
+}
+
+/// Lays out a table within `width` columns; `None` if it fits already, or if the lines are no table. Where even single
+/// words do not fit, each row becomes a block with a line per cell.
+fn fitted(lines: &[String], width: usize) -> Option<String> {
+    let is_wide = lines.iter().any(|line| display_width(line.trim_end()) > width);
+    let mut rows = Vec::from_iter(lines.iter().filter(|line| !line.starts_with("|--")).map(|line| cells(line)));
+    let count = rows.first()?.len();
+    if !is_wide || rows.len() < 2 || rows.iter().any(|row| row.len() > count || row.len() + 1 < count) {
+        return None;
+    }
+    // The last cell of a row may be empty.
+    rows.iter_mut().for_each(|row| row.resize(count, ""));
+
+    let column = |index: usize| rows.iter().map(move |row| row[index]);
+    let mut widths = Vec::from_iter((0..count).map(|index| column(index).map(display_width).max().unwrap_or(0)));
+    let narrowest = |index| column(index).flat_map(str::split_whitespace).map(display_width).max().unwrap_or(0);
+    let narrowest = Vec::from_iter((0..count).map(narrowest));
+    let mut out = String::new();
+    while widths.iter().map(|width| width + 2).sum::<usize>() > width {
+        let Some(widest) = (0..count).filter(|it| widths[*it] > narrowest[*it]).max_by_key(|it| widths[*it]) else {
+            let label = rows[0].iter().map(|head| display_width(head)).max().unwrap_or(0);
+            for row in &rows[1..] {
+                out.extend(
+                    rows[0]
+                        .iter()
+                        .zip(row)
+                        .map(|(head, cell)| wrapped(&format!("  {head:<label$}  {cell}\n"), width).into_owned()),
+                );
+                out.push('\n');
+            }
+            return Some(out);
+        };
+        widths[widest] -= 1;
+    }
+
+    for row in &rows {
+        let wrap = |(cell, width): (&&'_ str, &usize)| {
+            Vec::from_iter(textwrap::wrap(cell, options(*width)).into_iter().map(Cow::into_owned))
+        };
+        let parts = Vec::from_iter(row.iter().zip(&widths).map(wrap));
+        for line in 0..parts.iter().map(Vec::len).max().unwrap_or(0) {
+            let cell =
+                |(part, width): (&Vec<String>, &usize)| format!("  {:<width$}", part.get(line).map_or("", |it| it));
+            out += parts.iter().zip(&widths).map(cell).collect::<String>().trim_end();
+            out.push('\n');
+        }
+    }
+    Some(out)
+}
+
+fn options(width: usize) -> Options<'static> {
+    Options::new(width).break_words(false).word_splitter(WordSplitter::NoHyphenation)
+}
+
 /// Wraps a line that is longer than `width`, indenting the continuation lines to its text column.
 fn wrapped(line: &str, width: usize) -> Cow<'_, str> {
     let text = line.trim_end_matches('\n');
-    if textwrap::core::display_width(text) <= width {
+    if display_width(text) <= width {
         return line.into();
     }
     let indent = " ".repeat(text_column(text, width / 2));
-    let options = Options::new(width).subsequent_indent(&indent).break_words(false);
-    let lines = textwrap::wrap(text, options.word_splitter(WordSplitter::NoHyphenation));
+    let lines = textwrap::wrap(text, options(width).subsequent_indent(&indent));
     let end = &line[text.len()..];
     format!("{}{end}", lines.join("\n")).into()
 }
@@ -129,7 +211,18 @@ mod tests {
     }
 
     #[test]
-    fn commands_and_tables_are_not_wrapped() {
+    fn a_wide_table_is_wrapped_within_its_cells_or_becomes_blocks() {
+        let table = "| variant | 10s | 1m | 5m |\n|---|---|---|---|\n| cut | no outage | writes stall for 61 s | sends fail |\n";
+        assert_eq!(printed(table, 80), table);
+        let expected = "  variant  10s        1m          5m\n  cut      no outage  writes      sends fail\n\
+                        \x20                     stall for\n                      61 s\n";
+        assert_eq!(printed(table, 44), expected);
+        let long = table.replace("no outage", &"x".repeat(30));
+        assert!(printed(&long, 44).starts_with("  variant  cut\n  10s      xxx"));
+    }
+
+    #[test]
+    fn commands_and_single_rows_are_not_wrapped() {
         for line in [
             format!("  run it again     {} run 'my own cluster.yaml' --seed 1\n", program()),
             "| variant | a table with a long row | and a second long cell |\n".to_owned(),

@@ -122,10 +122,7 @@ fn change_cluster(scenario: &mut Scenario, changes: &WorkloadChanges) -> Result<
     for word in &changes.known_violations {
         let invariant = Invariant::named(word).ok_or_else(|| {
             let hint = faultline_scenario::nearest::hint(word, Invariant::ALL.iter().map(|invariant| invariant.name()));
-            format!(
-                "--known-violation {word}: unknown invariant{}",
-                after_hint(&hint, "`sim invariants` lists them all")
-            )
+            format!("--known-violation {word}: unknown invariant{}", after_hint(&hint, "`sim findings` lists them all"))
         })?;
         let known = &mut scenario.expect.known_breaches;
         known.extend((!known.contains(&invariant)).then_some(invariant));

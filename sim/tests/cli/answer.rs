@@ -48,7 +48,7 @@ fn run(args: &str) -> (Text, Summary) {
     let directory = Directory::new();
     let json = directory.sim(&format!("run {args} --format json --no-observations"), 0);
     let summary = serde_json::from_str(json.line(&[r#""type":"summary""#])).expect("the line is JSON");
-    (directory.sim(&format!("run {args}"), 0), Summary(summary))
+    (directory.sim(&format!("run {args} -v"), 0), Summary(summary))
 }
 
 impl Text {
@@ -106,7 +106,7 @@ impl Summary {
 #[test]
 fn a_cut_between_single_replicas_stalls_each_producer_for_the_whole_cut() {
     let (text, summary) = run("half-the-writes.yaml --seed 1");
-    text.first_line().line(&["DEGRADED", "could not write to"]);
+    text.first_line().line(&["DEGRADED", "writes stalled"]);
     // Broker 2, the only one in site b, holds two of the six partitions.
     text.head().line(&["producer-a-1 could not write to 2 of 6 partitions"]);
     text.head().line(&["producer-b-1 could not write to 4 of 6 partitions"]);
@@ -123,7 +123,7 @@ fn a_group_that_retention_overtakes_has_skipped_records_and_has_not_caught_up() 
     let (text, summary) = run("retention-overtakes-group.yaml --seed 1");
     // A pause of 60 s at 50 records/s, and the rebalance after it.
     let skipped = summary.within("skipped_records", 2_900..=3_300);
-    text.first_line().line(&["DEGRADED", "group orders skipped"]);
+    text.first_line().line(&["DEGRADED", "Group orders skipped"]);
     assert_eq!(text.first_line().count(" records"), skipped);
     assert_eq!(text.count(" records delivered") + skipped, text.count(" records sent"));
     text.head().line(&["Cause", "Retention overtook group orders"]);
@@ -137,7 +137,7 @@ fn elections_without_a_winner_are_reported_with_the_metadata_stall() {
     let (text, summary) = run("elections-unseen.yaml --seed 1");
     summary.within("metadata_stall_ns", 70..=75);
     let failed = summary.within("failed_elections", 15..=30);
-    text.first_line().line(&["no metadata could be committed", &format!("{failed} elections failed")]);
+    text.head().line(&["no metadata could be committed", &format!("{failed} elections failed")]);
     text.timeline().line(&["no metadata is committed", &format!("{failed} elections without a winner")]);
     summary.has_cause("disk-fault");
 }
@@ -145,7 +145,8 @@ fn elections_without_a_winner_are_reported_with_the_metadata_stall() {
 #[test]
 fn writes_below_min_isr_name_the_setting_and_the_error() {
     let (text, summary) = run("below-min-isr.yaml --seed 1");
-    text.first_line().line(&["DEGRADED", "could not write to any of 6 partitions"]);
+    text.first_line().line(&["DEGRADED", "writes stalled", "broker1 and broker2 were stopped"]);
+    text.head().line(&["could not write to any of 6 partitions"]);
     for part in [text.head(), text.timeline()] {
         part.line(&["1 of 3 replicas", "min.insync.replicas=2", "NOT_ENOUGH_REPLICAS"]);
     }
@@ -197,7 +198,7 @@ fn survey_leads_with_the_range_of_outage_loss_and_recovery() {
     let text =
         Directory::new().sim(&format!("survey stretch-cluster --cut 40s --duration 60s --seeds 0..2 {SMALL}"), 0);
     text.first_line().line(&["DEGRADED", "2 of 2", "could not write"]);
-    text.head().line(&["Cause", "a quorum needs 3"]);
+    text.head().line(&["Cause", "No side had a majority"]);
     text.line(&["min", "median", "max", "worst seed"]);
     let row = |label: &str| text.line(&[label]).replace(label, "").replace(" s", "");
     let metrics = |label| row(label).split_whitespace().take(3).flat_map(str::parse).collect::<Vec<f64>>();
@@ -225,10 +226,7 @@ fn each_gate_fails_run_survey_and_fuzz_only_beyond_its_limit() {
         // Campaigns apply the gates of a run, so one gate shows that they do.
         let count = if harmed.starts_with("run") || sweeps::enabled() { 3 } else { 1 };
         for gate in &["--max-outage 5s", "--max-lost 0", "--min-availability 99%"][..count] {
-            directory
-                .sim(&format!("{harmed} {SMALL} {gate}"), 1)
-                .first_line()
-                .line(&["FAIL", &format!("(limit: {gate})")]);
+            directory.sim(&format!("{harmed} {SMALL} {gate}"), 1).head().line(&[&format!("(limit: {gate})")]);
         }
         directory.sim(&format!("{harmed} {SMALL} --fail-on degraded"), 1);
         directory.sim(&format!("{healthy} {SMALL} --fail-on degraded --max-lost 0"), 0).first_line().line(&["PASS"]);
@@ -238,7 +236,8 @@ fn each_gate_fails_run_survey_and_fuzz_only_beyond_its_limit() {
 #[test]
 fn a_cut_between_two_data_centres_with_a_witness_is_reported_at_its_full_length() {
     let (text, summary) = run("two-and-a-half-dc.yaml");
-    text.first_line().line(&["DEGRADED", "producers in dc1 and dc2 could not write to 4 of 8 partitions"]);
+    text.first_line().line(&["DEGRADED", "dc1 was cut off from dc2"]);
+    text.head().line(&["producers in dc1 and dc2 could not write to 4 of 8 partitions"]);
     summary.within("write_outage_ns", 120..=150);
     summary.has_cause("leader-unreachable");
     assert_eq!(text.head().count(" of 9,050 sends failed"), summary.within("failed_sends", 1..=1_000));
@@ -266,8 +265,8 @@ fn a_min_isr_that_the_lost_quorum_hides_is_advice_and_no_cause() {
     let cut = format!("stretch-cluster --cut 40s --duration 60s {SMALL}");
     let (text, summary) = run(&cut);
     summary.has_cause("no-quorum");
-    text.head().line(&["Cause", "majority", "2 in london + 2 in frankfurt"]);
-    text.head().line(&["witness site", "min.insync.replicas=3 would stop writes next", "only 2 replicas"]);
+    text.head().line(&["Cause", "majority", "london 2, frankfurt 2"]);
+    text.head().line(&["witness site", "min.insync.replicas=3 stops writes without a site"]);
     text.head().lacks("fewer than min.insync.replicas");
     let (text, summary) = run(&format!("{cut} --set min.insync.replicas=2"));
     summary.within("write_outage_ns", 40..=70);
@@ -288,7 +287,7 @@ fn shrink_keeps_acks_1_and_the_replication_factor() {
     directory.sim(&format!("shrink loss.flt --runs {} --jobs 1 --out small.flt", sweeps::either(20, 40)), 0);
     let text = directory.sim("replay small.flt", 1);
     text.line(&["workload", "RF 4", "acks 1"]);
-    text.line(&["Cause", "acks=1"]);
+    text.line(&["Why", "acks=1"]);
 }
 
 #[test]
@@ -307,7 +306,7 @@ fn explain_starts_with_the_verdict_and_follows_a_lost_record() {
 #[test]
 fn replay_prints_the_timeline() {
     let text = recorded_loss().sim("replay loss.flt", 1);
-    text.line(&["Cause", "acks=1"]);
+    text.line(&["Why", "acks=1"]);
     text.timeline().line(&["+20.000", "cut london <-> frankfurt"]);
     text.timeline().line(&["acknowledged record", "lost"]);
 }

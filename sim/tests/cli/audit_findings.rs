@@ -67,7 +67,7 @@ fn guesses_and_risks_qualify_the_verdict() {
     assert_audit(
         "--cluster|kafka.yaml|unclean.txt",
         0,
-        &["assumptions below", "--set brokers.", "unclean-election, min-isr-1"],
+        &["assumptions below", "--set brokers.", "[unclean-election]", "[min-isr-1]"],
     );
     let zones = "--set|brokers.zone-1=0,1|--set|brokers.zone-2=2,3|--set|brokers.zone-3=4,5|--set|acks=all";
     assert_audit(&format!("{zones}|--cluster|kafka.yaml|zones-in-pairs.txt"), 0, &["nothing to change"]);
@@ -89,7 +89,7 @@ fn a_recommended_layout_states_its_weakness_and_meets_the_goal_with_a_group() {
     assert_audit(
         &format!("--cluster|two-dc|-o|{}", file.display()),
         1,
-        &["witness", "Weakness", "shrink into one site"],
+        &["witness", "Warning", "shrink into one site"],
     );
     assert_audit(&format!("{}|--set|group.id=billing", file.display()), 0, &["GOAL MET"]);
 }

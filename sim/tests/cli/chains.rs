@@ -102,7 +102,7 @@ fn withheld_tasks_are_named_with_their_setting_and_a_tested_fix() {
 #[test]
 fn a_retry_waits_for_the_stalled_flush_of_its_first_attempt() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/verdicts/retry-during-stalled-flush.yaml");
-    let output = Command::new(env!("CARGO_BIN_EXE_sim")).args(["run", path]).output().unwrap();
+    let output = Command::new(env!("CARGO_BIN_EXE_sim")).args(["run", path, "-v"]).output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     let headline = text.lines().next().unwrap();
     assert!(headline.starts_with("DEGRADED") && headline.contains("100 s"), "{text}");

@@ -196,7 +196,7 @@ fn loss_and_no_recovery_are_marked_even_if_a_gate_comes_first() {
     let case = Case::new(ALL_BROKERS_LOST, "");
     let marks = "DATA LOSS, NO RECOVERY";
     assert_eq!(case.summary("", 0)["marks"], json!(["data-loss", "no-recovery"]));
-    assert_contains(&case.headline("run case.yaml --max-outage 1s", 1), &[&format!("FAIL  {marks}: write outage")]);
+    assert_contains(&case.headline("run case.yaml --max-outage 1s", 1), &[&format!("FAIL  {marks}: ")]);
     for (gate, exit) in [("", 0), ("--max-outage 1s", 1)] {
         let headline = case.headline(&format!("survey case.yaml --seeds 0..1 --junit junit.xml {gate}"), exit);
         assert_contains(&headline, &["DATA LOSS in 1 run; NO RECOVERY in 1 run"]);
@@ -214,6 +214,6 @@ fn the_headline_of_an_audit_agrees_with_its_exit_status() {
         case.sim("audit --cluster main.tf --seeds 1 --survive site-lost,link-cut --goal-only --page audit.html", 1);
     assert!(text.starts_with("FAIL  an invariant was violated") && !text.contains("nothing to change"), "{text}");
     line_with(&text, &["verdict", "write outage", "read outage"]);
-    line_with(&text, &["zone-1 lost", "30 s", " met "]);
+    line_with(&text, &["zone-1 lost", "30 s", " met"]);
     assert_contains(&case.read("audit.html"), &[r#""badge":"FAIL"#]);
 }

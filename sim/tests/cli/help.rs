@@ -29,7 +29,7 @@ fn every_visible_command_is_in_exactly_one_group() {
         let is_visible = !command.is_hide_set();
         let rows = long.lines().filter(|line| line.starts_with(&format!("  {name} ")));
         assert_eq!(rows.count(), usize::from(is_visible), "`{name}` in the groups of sim/cli/src/help.rs");
-        assert_eq!(short.split([' ', ',', '\n']).any(|word| word == name), is_visible, "`{name}` in:\n{short}");
+        assert!(is_visible || !short.contains(&format!("  {name} ")), "`{name}` in:\n{short}");
     }
 }
 

@@ -122,6 +122,7 @@ fn a_rolling_restart_without_start_up_time_gets_a_warning() {
     for (file, is_warned) in [("instant.yaml", true), ("slow.yaml", false)] {
         let run = exits(0, dir.path(), &[&["run", file], &SMALL]);
         assert_eq!(run.contains("start instantly"), is_warned, "{run}");
+        let run = exits(0, dir.path(), &[&["run", file, "-v"], &SMALL]);
         assert_eq!(run.contains("a restarted broker takes 1"), !is_warned, "{run}");
     }
 }

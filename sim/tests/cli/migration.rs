@@ -75,7 +75,7 @@ fn the_wrong_kind_of_cluster_is_refused() {
 
 #[test]
 fn a_lost_response_is_explained_with_its_remedy_and_the_misleading_metric() {
-    let printed = sim("run migration-reply-lost --seed 1", 1);
+    let printed = sim("run migration-reply-lost --seed 1 -v", 1);
     let parts = [
         "Known bug migration-reply-lost",
         "Restart the active controller",
@@ -88,7 +88,7 @@ fn a_lost_response_is_explained_with_its_remedy_and_the_misleading_metric() {
 fn a_rollback_that_loses_records_names_the_hazard() {
     let dir = test_dir();
     write(dir.path(), "rig.yaml", sim("fidelity --case rollback-zk-behind --rig 0", 0));
-    let printed = assert_exit(&sim_line(dir.path(), "run rig.yaml --seed 1"), 1);
+    let printed = assert_exit(&sim_line(dir.path(), "run rig.yaml --seed 1 -v"), 1);
     assert_contains(&printed, &["DATA LOSS: O-ROLLBACK-SAFE", "so the new controller started from outdated metadata"]);
     assert_contains(&printed, &["fewer than min.insync.replicas=2, and no replica could rejoin it"]);
     // The KRaft controller led when broker 1 was killed, and the ensemble never lost its quorum.
@@ -126,7 +126,7 @@ schedule:
   faults: [{at: 50s, for: 40s, fault: kill, process: broker1}]
 ";
     write(dir.path(), "early.yaml", scenario);
-    let printed = assert_exit(&sim_line(dir.path(), "run early.yaml --keep-going"), 1);
+    let printed = assert_exit(&sim_line(dir.path(), "run early.yaml --keep-going -v"), 1);
     assert_contains(&printed, &["waited for broker1. The migration was finalised while broker3 ran in ZooKeeper mode"]);
     assert!(!printed.contains("until its request timed out"), "{printed}");
 }

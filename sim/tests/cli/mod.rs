@@ -9,6 +9,8 @@ mod bootstrap;
 mod bug_search;
 mod chains;
 mod comparisons;
+mod findings;
+mod first_screen;
 mod gates;
 mod help;
 mod inputs;
@@ -30,7 +32,8 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::common::{
-    all_output, assert_contains, assert_exit, assert_refused, errors, parse_lines, sim, sim_line, test_dir, text, write,
+    all_output, assert_contains, assert_exit, assert_refused, errors, line_with, parse_lines, sim, sim_line, test_dir,
+    text, write,
 };
 
 /// Flags for a run of a tenth of a second.
@@ -45,7 +48,7 @@ fn write_light(directory: &Path, name: &str) {
 #[test]
 fn a_passing_run_prints_its_report_and_its_recording_replays() {
     let dir = test_dir();
-    let run = sim_line(dir.path(), &format!("--seed 7 --duration 60s {LIGHT} --record seven.flt"));
+    let run = sim_line(dir.path(), &format!("--seed 7 --duration 60s {LIGHT} -v --record seven.flt"));
     let report_text = assert_exit(&run, 0);
     let parts = ["scenario   stretch-cluster (seed 7)", "\nTimeline (", "\nMetrics (", "fingerprint "];
     assert_contains(&report_text, &parts);
@@ -65,18 +68,14 @@ fn a_run_that_loses_data_exits_with_1_and_writes_a_replay_file() {
     let (seed, run) =
         lossy.into_iter().find(|(_, run)| run.status.code() == Some(1)).expect("one seed of ten loses data");
     let report_text = text(&run);
-    assert!(report_text.contains("FAIL  DATA LOSS: expectation not met: expect: permitted_losses"), "{report_text}");
+    assert!(report_text.contains("Failed     Expectation not met: expect: permitted_losses"), "{report_text}");
     let line = format!("run it again     cargo run -p sim -- run acks-1-loss {LIGHT} --seed {seed}");
     assert!(report_text.contains(&line), "{report_text}");
     let file = format!("acks-1-loss-{seed}.flt");
     assert!(report_text.contains(&format!("replay {file}")), "{report_text}");
     let replay = sim(dir.path(), &["replay", &file]);
     assert!(text(&replay).contains("the same run"), "{}{}", text(&replay), errors(&replay));
-    assert!(
-        text(&replay).contains("FAIL  DATA LOSS: expectation not met: expect: permitted_losses"),
-        "{}",
-        text(&replay)
-    );
+    assert!(text(&replay).contains("Failed     Expectation not met: expect: permitted_losses"), "{}", text(&replay));
     assert_eq!(replay.status.code(), Some(1));
 }
 
@@ -148,20 +147,22 @@ fn bad_input_exits_with_2_and_lists_the_valid_values() {
 fn a_known_violation_is_counted_and_other_violations_still_fail() {
     let dir = test_dir();
     let run = |invariant: &[&str]| {
-        let output =
-            sim(dir.path(), &[&["run", "reset-to-start-on-out-of-range", "--record", "it.flt"], invariant].concat());
+        let output = sim(
+            dir.path(),
+            &[&["run", "reset-to-start-on-out-of-range", "-v", "--record", "it.flt"], invariant].concat(),
+        );
         (output.status.code(), text(&output))
     };
     let (code, report_text) = run(&[]);
     assert_eq!(code, Some(1));
-    assert!(report_text.contains("FAIL  DATA LOSS: R-NO-FULL-TRUNCATION violated"), "{report_text}");
+    assert!(report_text.contains("Impact     DATA LOSS: R-NO-FULL-TRUNCATION violated"), "{report_text}");
     let (code, report_text) = run(&["--known-violation", "R-NO-FULL-TRUNCATION"]);
     assert_eq!(code, Some(0), "{report_text}");
     assert_contains(&report_text, &["the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "]);
     // The replay file stores the known violations.
     assert_eq!(sim(dir.path(), &["replay", "it.flt"]).status.code(), Some(0));
-    let output = sim(dir.path(), &["run", "hw-truncation", "--known-violation", "R-CANDIDATE-COMPLETE"]);
-    assert!(text(&output).contains("FAIL  R-TRUNC-BELOW-HW violated"), "{}", text(&output));
+    let output = sim(dir.path(), &["run", "hw-truncation", "--allow", "R-CANDIDATE-COMPLETE"]);
+    line_with(&text(&output), &["FAIL  ", "(R-TRUNC-BELOW-HW)."]);
 }
 
 /// The campaign fingerprint must not depend on the event queue or the number of threads.
@@ -259,7 +260,7 @@ fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure()
     let replay = sim(dir.path(), &["replay", "hw-truncation-0.min.flt"]);
     assert_exit(&replay, 1);
     let replayed = text(&replay);
-    assert_contains(&replayed, &["the same run", &format!("FAIL  {invariant} violated")]);
+    assert_contains(&replayed, &["the same run", "FAIL  ", &format!("({invariant}).")]);
     let again = sim(dir.path(), &["run", "hw-truncation-0.min.yaml", "--seed", "0"]);
     assert_exit(&again, 1);
     assert!(text(&again).contains(&invariant), "{}", text(&again));
@@ -311,7 +312,7 @@ fn compound_faults_need_brokers() {
         let text = text.split("schedule:").next().expect("the part before");
         let text = format!("{text}\nschedule:\n  chaos: {{faults: 1, weights: {{{kinds}}}}}\n");
         write(dir.path(), "story.yaml", text);
-        sim(dir.path(), &["run", "story.yaml", "--seed", "2", "--duration", "60s"])
+        sim(dir.path(), &["run", "story.yaml", "-v", "--seed", "2", "--duration", "60s"])
     };
     let see_saw = output_text("stretch-cluster", "see-saw: 1");
     let begun = text(&see_saw).lines().filter(|line| line.starts_with("schedule   f")).count();
@@ -322,7 +323,7 @@ fn compound_faults_need_brokers() {
 #[test]
 fn an_idle_partition_is_not_reported_as_an_outage() {
     let report_text =
-        |args: &[&str]| text(&sim(test_dir().path(), &[&["run", "--rate", "20", "--cut"], args].concat()));
+        |args: &[&str]| text(&sim(test_dir().path(), &[&["run", "-v", "--rate", "20", "--cut"], args].concat()));
     let calm = report_text(&["1s", "--partitions", "100"]);
     assert!(!calm.contains("cannot write to") && !calm.contains("had not resumed"), "{calm}");
     assert!(calm.contains("PASS  ") && !calm.contains("To look into"), "{calm}");
@@ -464,7 +465,7 @@ fn an_experiment_runs_unmodified_and_writes_a_journal_and_a_result() {
     let files = ["--journal", "journal.json", "--result", "result.txt"];
     let run = sim(dir.path(), &[&["run", "less.json", "--seed", "1"][..], &load, &files].concat());
     let output_text = assert_exit(&run, 1);
-    assert_contains(&output_text, &["expectation not met: in sync: under_replicated 0 at 20s; measured "]);
+    assert_contains(&output_text, &["Expectation not met: in sync: under_replicated 0 at 20s; measured "]);
     let read = |name: &str| std::fs::read_to_string(dir.path().join(name)).expect("it is there");
     let journal: serde_json::Value = serde_json::from_str(&read("journal.json")).expect("it is JSON");
     let met = |moment: &str| &journal["steady_states"][moment]["steady_state_met"];

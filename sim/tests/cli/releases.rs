@@ -30,7 +30,7 @@ fn sim(args: &str, extra: &[(&str, &str)]) -> (Option<i32>, String) {
 
 #[track_caller]
 fn run_with(args: &str, extra: &[(&str, &str)]) -> Run {
-    let (status, text) = sim(&format!("run {args}"), extra);
+    let (status, text) = sim(&format!("run {args} -v"), extra);
     assert_eq!(status, Some(0), "{text}");
     let (_, json) = sim(&format!("run {args} --format json --no-observations"), extra);
     let summary = json.lines().find(|line| line.contains(r#""type":"summary""#)).expect("a run has a summary");

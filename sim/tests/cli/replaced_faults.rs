@@ -31,7 +31,7 @@ fn an_objective_is_checked_under_a_cut_and_under_an_experiment() {
         let printed = all_output(&output);
         assert_eq!(output.status.code(), Some(1), "{printed}");
         assert!(
-            printed.starts_with("FAIL  expectation not met: totals: unavailability") && printed.contains(REMARK),
+            printed.starts_with("FAIL  Expectation not met: totals: unavailability") && printed.contains(REMARK),
             "{printed}"
         );
     }
@@ -42,7 +42,7 @@ fn a_fault_on_the_command_line_runs_and_its_printed_command_repeats_it() {
     let dir = test_dir();
     let faults = ["--fault", "pause broker3 for 20s", "--fault", "elect-leaders preferred at 40s"];
     let report = assert_exit(&sim(dir.path(), &[&["run"][..], &faults, &SMALL].concat()), 0);
-    assert_contains(&report, &["at +10.000 for 20.000 s: pause broker3", "--fault 'elect-leaders preferred at 40s'"]);
+    assert_contains(&report, &["at 10 s, broker3 was paused for 20 s", "--fault 'elect-leaders preferred at 40s'"]);
 
     let printed = shlex::split(line_with(&report, &["HTML report"])).unwrap();
     let flags = Vec::from_iter(printed.iter().map(String::as_str).skip_while(|word| *word != "stretch-cluster"));

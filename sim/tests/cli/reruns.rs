@@ -62,7 +62,7 @@ fn the_text_and_the_page_have_the_same_fix() {
     let dir = test_dir();
     write(dir.path(), "case.yaml", OVERRIDE);
     let sim = |limit, line: &str| command(dir.path()).env(FIX_RERUNS, limit).args(line.split(' ')).output().unwrap();
-    let printed = assert_exit(&sim("1", "run case.yaml --seed 1 -q"), 0);
+    let printed = assert_exit(&sim("1", "run case.yaml --seed 1 -qv"), 0);
     let fix = line_with(&printed, &["  Fix  ", "--set "]).trim_start_matches("  Fix").trim();
     let note = "1 change not tested: the limit on reruns was reached.";
     line_with(&printed, &["Reruns", "1 fix ran with this seed only"]);
@@ -157,7 +157,7 @@ cluster: {kafka: {defects: [epoch-not-stored-on-election, hw-truncation]}}
 ";
     let dir = test_dir();
     write(dir.path(), "case.yaml", scenario);
-    let printed = assert_exit(&sim_line(dir.path(), "run case.yaml --seed 0 -q"), 1);
+    let printed = assert_exit(&sim_line(dir.path(), "run case.yaml --seed 0 -qv"), 1);
     line_with(&printed, &["Known bug hw-truncation (", "with hw-truncation and epoch-not-stored-on-election fixed"]);
 }
 

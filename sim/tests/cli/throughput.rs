@@ -40,23 +40,23 @@ fn fault(text: &str) -> String {
 #[test]
 fn default_buffers_limit_a_fetcher_and_the_fix_is_rerun() {
     for (acks, status, gain) in [("all", 0, "99th percentile"), ("1", 1, "violations 1 -> 0")] {
-        let text = sim("", &format!("run case.yaml --set acks={acks}"), status);
+        let text = sim("", &format!("run case.yaml -v --set acks={acks}"), status);
         line_with(&text, &["Cause", "One fetcher could carry at most 2.2 MB/s from broker1 to broker2"]);
         line_with(&text, &["Rerun with", "--set replica.socket.receive.buffer.bytes=-1", gain]);
     }
-    assert!(sim("", "run case.yaml --rate 10", 0).starts_with("PASS"));
+    assert!(sim("", "run case.yaml -v --rate 10", 0).starts_with("PASS"));
 }
 
 #[test]
 fn under_packet_loss_more_fetchers_help() {
-    let text = sim(&fault("fault: loss, percent: 1%"), "run case.yaml --rate 9", 0);
+    let text = sim(&fault("fault: loss, percent: 1%"), "run case.yaml -v --rate 9", 0);
     line_with(&text, &["Cause", "packet loss kept TCP's congestion window small", "loss 1%"]);
     line_with(&text, &["Rerun with", "--set num.replica.fetchers=4"]);
 }
 
 #[test]
 fn a_full_link_is_not_blamed_on_buffers() {
-    let text = sim("topology: {links: [{between: [a, b], delay: 15ms, rate: 4mbit}]}", "run case.yaml --rate 10", 0);
+    let text = sim("topology: {links: [{between: [a, b], delay: 15ms, rate: 4mbit}]}", "run case.yaml -v --rate 10", 0);
     assert_contains(&text, &["bandwidth of 500.0 kB/s was used up", "Add bandwidth"]);
     assert!(!text.contains("buffer.bytes"), "{text}");
 }
@@ -64,7 +64,7 @@ fn a_full_link_is_not_blamed_on_buffers() {
 #[test]
 fn a_remote_consumer_has_its_own_buffer_and_finishes_the_final_read() {
     let workload = "workload: {topics: [{name: orders, assignment: [[1]]}], consumers: [{host: reader}]}";
-    let text = sim(workload, "run case.yaml --rate 50", 0);
+    let text = sim(workload, "run case.yaml -v --rate 50", 0);
     line_with(&text, &["Rerun with", "--set consumer.receive.buffer.bytes=-1"]);
     assert!(!text.contains("had not read"), "{text}");
 }
@@ -73,23 +73,23 @@ fn a_remote_consumer_has_its_own_buffer_and_finishes_the_final_read() {
 fn a_reader_that_cannot_keep_up_neither_passes_nor_recovers() {
     let workload =
         |consumer| format!("workload: {{topics: [{{name: orders, assignment: [[1]]}}], consumers: [{consumer}]}}");
-    let alone = sim(&workload("{host: reader}"), "run case.yaml --rate 22", 0);
+    let alone = sim(&workload("{host: reader}"), "run case.yaml -v --rate 22", 0);
     line_with(&alone, &["DEGRADED", "did not catch up under load"]);
     let group =
         workload("{host: reader, group: g}") + "\ncluster: {kafka: {options: {offsets.topic.replication.factor: 1}}}";
-    let text = sim(&group, "run case.yaml", 0);
+    let text = sim(&group, "run case.yaml -v", 0);
     line_with(&text, &["DEGRADED", "NO RECOVERY"]);
     line_with(&text, &["Rerun with", "--set consumer.receive.buffer.bytes=-1", "the cluster recovers"]);
     assert!(!text.contains("ause unknown"), "{text}");
-    assert!(sim(&group, "run case.yaml --rate 18", 0).starts_with("PASS"));
+    assert!(sim(&group, "run case.yaml -v --rate 18", 0).starts_with("PASS"));
 
     let cut = format!("{group}\n{}", fault("fault: cut"));
-    line_with(&sim(&cut, "run case.yaml --rate 1", 0), &["Cause", "cut a"]);
+    line_with(&sim(&cut, "run case.yaml -v --rate 1", 0), &["Cause", "cut a"]);
 
     // 100 s at 1.8 MB/s take ten minutes with the remaining 0.3 MB/s.
     let later = cut.replace("at: 0s, for: 120s", "at: 20s, for: 100s");
     for duration in &["120s", "200s"][..sweeps::either(1, 2)] {
-        let text = sim(&later, &format!("run case.yaml --rate 18 --duration {duration}"), 0);
+        let text = sim(&later, &format!("run case.yaml -v --rate 18 --duration {duration}"), 0);
         assert_contains(&text, &["recovered 10 min", "could carry at most"]);
         line_with(&text, &["Cause", "cut a"]);
         assert!(!text.contains("did not catch up"), "{text}");
@@ -106,7 +106,7 @@ clusters: {active: {workload: {records_per_second: 20, record_size: 500kB}}}
 phases: {faults: 60s}
 schedule: {faults: []}";
     write(dir.path(), "mirror.yaml", scenario);
-    let text = assert_exit(&sim_line(dir.path(), "run mirror.yaml"), 1);
+    let text = assert_exit(&sim_line(dir.path(), "run mirror.yaml -v"), 1);
     line_with(&text, &["Cause", "could carry at most 800 kB/s"]);
     assert!(!text.contains("ause unknown"), "{text}");
 }

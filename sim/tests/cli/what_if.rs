@@ -86,7 +86,7 @@ fn one_flag_fails_a_zone_in_each_way() {
         ("--cut 5s --cut-site zone-b --cut-kind slow", "500ms"),
         ("--cut forever --cut-site zone-b --cut-kind power-loss", "kafka2.b"),
     ] {
-        let (status, printed) = typed(&format!("run three-zones {SMALL} {flags}"));
+        let (status, printed) = typed(&format!("run three-zones -v {SMALL} {flags}"));
         assert_eq!(status, Some(0), "{flags}: {printed}");
         let schedule: Vec<&str> = printed.lines().filter(|line| line.contains(" at +10.000")).collect();
         assert_contains(&schedule.join("\n"), &[fault]);

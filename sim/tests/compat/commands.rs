@@ -8,13 +8,13 @@ use super::{missing, run, sim, temp_dir_with, test_dir};
 /// Flags of `sim run`.
 const RUN: &str = "--seed --start-up-seed --format text json --quiet -q --check-determinism --record";
 /// Flags that override a scenario.
-const CHANGES: &str = "--duration --topics --partitions --rate --known-violation";
+const CHANGES: &str = "--duration --topics --partitions --rate";
 
 #[test]
 fn every_command_has_the_flags_it_had() {
     let table: &[(&str, &[&str])] = &[
-        ("", &["run replay odds shrink fuzz survey outcomes fidelity invariants scenarios defects"]),
-        ("run", &["--server-properties --zoo-cfg", RUN, CHANGES]),
+        ("", &["run replay odds shrink fuzz survey outcomes fidelity findings scenarios defects"]),
+        ("run", &[RUN, CHANGES]),
         ("replay", &["--format --at --until --step"]),
         ("odds", &["--forks --moments --refine --jobs --format"]),
         ("shrink", &["--scenario --seed --start-up-seed --same-signature --out", CHANGES]),
@@ -44,6 +44,14 @@ fn every_command_has_the_flags_it_had() {
 fn hidden_commands_and_flags_are_still_accepted() {
     for typed in [
         "laws --help",
+        "invariants --help",
+        "run --invariants --server-properties a --zoo-cfg b --known-violation I-ORDER --help",
+        "run --fail-on degraded --allow-known-bugs --help",
+        "shrink --known-violation I-ORDER --help",
+        "fuzz --known-violation I-ORDER --help",
+        "survey --known-violation I-ORDER --help",
+        "defects hunt --known-violation I-ORDER --help",
+        "compare --first-version 3.9 --second-version 4.1 --help",
         "run --laws --help",
         "survey --laws --queue wheel --help",
         "bridge judge --help",

@@ -139,6 +139,31 @@ fn a_weak_acks_in_source_code_withholds_the_verdict() {
 }
 
 #[test]
+fn the_command_for_a_cluster_next_to_a_compose_project_includes_the_weak_producer() {
+    let dir = test_dir();
+    let compose = "services:\n  kafka:\n    image: apache/kafka:3.9.1\n";
+    write(dir.path(), "compose.yaml", compose);
+    write(dir.path(), "infra/main.tf", include_str!("../data/verdicts/goal-met-exit-1/main.tf"));
+    write(dir.path(), "app/producer.py", "import aiokafka\naiokafka.AIOKafkaProducer()\n");
+    let audit = |paths: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster {paths}")), 0);
+    let report = audit(".");
+    assert!(report.starts_with("CANNOT JUDGE"), "{report}");
+    assert_contains(&report, &["--cluster ./infra ./app/producer.py`"]);
+    assert_contains(&audit("./infra ./app/producer.py"), &["./app/producer.py:2: this program seems"]);
+}
+
+#[test]
+fn an_invalid_manifest_of_another_program_does_not_stop_the_import() {
+    let dir = test_dir();
+    let kafka = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: a}\nspec:\n  \
+                 kafka: {replicas: 3}\n  zookeeper: {replicas: 3}\n";
+    write(dir.path(), "base/cluster.yaml", kafka);
+    write(dir.path(), "base/proxy.yaml", "spec:\n  replicas: 1\n broken: [\n");
+    write(dir.path(), "base/kustomization.yaml", "resources: [cluster.yaml, proxy.yaml]\n");
+    assert_contains(&assert_exit(&sim_line(dir.path(), "import base"), 0), &["3 brokers"]);
+}
+
+#[test]
 fn a_local_compose_file_does_not_stand_for_another_cluster() {
     let dir = test_dir();
     let compose = |id: u8| {

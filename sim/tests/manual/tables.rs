@@ -1,6 +1,8 @@
 //! The generated tables of commands, invariants and known bugs.
 
 use clap::CommandFactory;
+use faultline_audit::catalog::{self, Class};
+use faultline_types::defect::description;
 use models::defect::{Defect, System};
 use models::invariants::{Invariant, NOT_CHECKED};
 use sim::cli::args::Cli;
@@ -41,6 +43,22 @@ fn row(cells: &[&str]) -> String {
     format!("| {} |\n", cells.join(" | "))
 }
 
+#[test]
+fn the_list_of_findings_matches_the_program() {
+    let mut text = String::new();
+    for class in catalog::all().chunk_by(|one, other| one.class.title() == other.class.title()) {
+        // These have pages of their own.
+        if matches!(class[0].class, Class::Invariant(_) | Class::Bug(_)) {
+            continue;
+        }
+        text += &format!("\n## {}\n\n| id | severity | meaning |\n|---|---|---|\n", class[0].class.title());
+        for entry in class {
+            text += &row(&[&format!("`{}`", entry.id), &entry.severity.to_string(), &entry.text]);
+        }
+    }
+    made::assert_generated("reference/findings.md", "findings", &text);
+}
+
 /// The prefixes of invariant ids, each with the heading of its section.
 const FAMILIES: &[(&str, &str)] = &[
     ("J-", "Client-visible guarantees"),
@@ -77,16 +95,6 @@ fn the_list_of_invariants_matches_the_program() {
         text += &row(&[&format!("`{id}`"), needs]);
     }
     made::assert_generated("reference/invariants.md", "invariants", &text);
-}
-
-/// Returns the doc comment of a known bug, which exists only in the source.
-fn description(defect: Defect) -> String {
-    let source = include_str!("../../../models/types/src/defect/table.rs");
-    let (above, _) = source.split_once(&format!("\n    {defect:?} = ")).expect("the bug has a row in the table");
-    let mut lines: Vec<_> = above.lines().rev().map_while(|line| line.trim().strip_prefix("///")).collect();
-    lines.reverse();
-    let resolve_link = |text: String, other| text.replace(&format!("[`Defect::{other:?}`]"), &format!("`{other}`"));
-    Defect::ALL.iter().fold(lines.concat().trim().to_owned(), resolve_link)
 }
 
 fn known_bug(defect: Defect) -> String {

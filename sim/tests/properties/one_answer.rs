@@ -25,7 +25,7 @@ fn answer(output: &Output) -> (Option<i32>, [Option<String>; 3]) {
     let lines = || text.lines().map(|line| line.trim().trim_start_matches("Verdict").trim());
     let verdict = lines().find(|line| ["PASS  ", "DEGRADED  ", "FAIL  "].iter().any(|status| line.starts_with(status)));
     let row = |label| Some(lines().find_map(|line| line.strip_prefix(label))?.trim());
-    (output.status.code(), [verdict, row("Cause "), row("Fix ")].map(|line| line.map(str::to_owned)))
+    (output.status.code(), [verdict, row("Cause ").or(row("Why ")), row("Fix ")].map(|line| line.map(str::to_owned)))
 }
 
 #[test]
@@ -49,16 +49,13 @@ fn a_run_its_json_its_explanation_and_its_replay_file_agree() {
         }
         failed += 1;
 
+        let expected = answer(&sim(&[&run[..], &["-v"]].concat()));
         let explained = answer(&sim(&["explain", "run.flt"]));
         ensure!(explained == expected, "{gate:?}: run {expected:#?}, explain {explained:#?}");
 
         let json = Report::of(&sim(&[&run[..], &["--format", "json", "--no-observations"]].concat()))?;
         let summary = json.summary();
-        let verdict = format!(
-            "{}  {}",
-            summary["status"].as_str().unwrap().to_uppercase(),
-            summary["headline"].as_str().unwrap()
-        );
+        let verdict = json.of_type("headline").next().unwrap()["summary"].as_str().unwrap().to_owned();
         let cause = summary["causes"][0]["text"].as_str().map(str::to_owned);
         let in_json = (Some(json.exit), [Some(verdict), cause, expected.1[2].clone()]);
         ensure!(in_json == expected, "{gate:?}: text {expected:#?}, JSON {in_json:#?}");

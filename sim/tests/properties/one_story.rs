@@ -60,7 +60,10 @@ fn headline_exit_status_json_and_page_agree() {
         check_marks(summary)?;
         limits.iter().try_for_each(|limit| check_limit(&report, limit))?;
         let text = case.command("run", &scenario, &flags);
-        let first_line = format!("{}  {}\n", word(&summary["status"]).to_uppercase(), word(&summary["headline"]));
+        let first_line = word(&report.of_type("headline").next().ok_or("no headline")?["summary"]);
+        let marks = word(&summary["headline"]).split_once(": ").filter(|_| !list(&summary["marks"]).is_empty());
+        let start = format!("{}  {}", word(&summary["status"]).to_uppercase(), marks.unwrap_or_default().0);
+        ensure!(first_line.starts_with(&start), "{first_line} does not start with {start}");
         ensure!(text.stdout.starts_with(first_line.as_bytes()), "the text does not start with {first_line}");
         ensure!(text.status.code() == Some(report.exit), "the text ends with {}", text.status);
         match flags[..] {

@@ -86,7 +86,7 @@ fn collect(plan: &Plan, updates: Updates<'_>, rerun: impl FnOnce(&Finished, &mut
         }
         ControlFlow::Continue(())
     });
-    (page::with_reruns(collector, &finished, |result| rerun(&finished, result)), finished)
+    (page::with_reruns(collector, &finished, |result, _| rerun(&finished, result)), finished)
 }
 
 /// Returns the label and value of each figure that the page compares between two runs.

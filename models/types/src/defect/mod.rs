@@ -69,6 +69,16 @@ pub struct DefectInfo {
     pub implies: &'static [Defect],
 }
 
+/// Returns the sentences that describe a bug. They start with its tickets.
+#[doc(hidden)]
+pub fn description(defect: Defect) -> String {
+    let mut text = table::documentation(defect).trim().to_owned();
+    for other in Defect::ALL {
+        text = text.replace(&format!("[`Defect::{other:?}`]"), &format!("`{other}`"));
+    }
+    text
+}
+
 impl Defect {
     /// Returns the name used in scenario files.
     pub fn word(self) -> &'static str {

@@ -21,6 +21,13 @@ macro_rules! defects {
         #[serde(rename_all = "kebab-case")]
         pub enum Defect { $($(#[doc = $doc])+ $name,)* }
 
+        /// Returns the doc comment of a bug as one line, with a leading space.
+        pub(super) const fn documentation(defect: Defect) -> &'static str {
+            match defect {
+                $(Defect::$name => concat!($($doc),+),)*
+            }
+        }
+
         impl Defect {
             /// Every known bug, in declaration order.
             pub const ALL: &[Self] = &[$(Self::$name),*];

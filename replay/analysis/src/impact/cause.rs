@@ -43,11 +43,18 @@ pub enum Symptom {
 }
 
 macro_rules! cause_ids {
-    ($($(#[$doc:meta])* $variant:ident = $word:literal,)*) => {
+    ($($(#[doc = $doc:literal])+ $variant:ident = $word:literal,)*) => {
         /// Kind of a cause. Its [word](Self::word) is the stable `id` in JSON.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum CauseId {
-            $($(#[$doc])* $variant,)*
+            $($(#[doc = $doc])+ $variant,)*
+        }
+
+        /// Returns the sentences that describe a kind of cause.
+        pub fn description(id: CauseId) -> &'static str {
+            match id {
+                $(CauseId::$variant => concat!($($doc),+).trim_start(),)*
+            }
         }
 
         impl CauseId {
@@ -69,12 +76,11 @@ cause_ids! {
     NoQuorum = "no-quorum",
     /// The replicas that a producer could reach were cut off from the majority of the voters.
     MinoritySide = "minority-side",
-    /// Fewer replicas were reachable or in sync than `min.insync.replicas`.
+    /// Fewer replicas were in sync than `min.insync.replicas`.
     MinIsr = "min-isr",
     /// The leader rejected records because the producer's clock was too far from its own.
     ClockSkew = "clock-skew",
-    /// In KRaft mode, a leader held back the high watermark while it waited for a follower whose log directory had
-    /// failed.
+    /// In KRaft mode, the high watermark was waiting for a follower whose log directory had failed.
     OfflineReplica = "offline-replica",
     /// All replicas of a partition were down or on the other side of a network partition.
     NoReplica = "no-replica",
@@ -82,7 +88,7 @@ cause_ids! {
     ClientIsolated = "client-isolated",
     /// The producer could not reach the leader, but the leader kept its session, so no failover happened.
     LeaderUnreachable = "leader-unreachable",
-    /// A leader could not reach the controller to shrink its ISR.
+    /// A leader could not reach the controller, to shrink its ISR or to learn that it had been replaced.
     ControllerUnreachable = "controller-unreachable",
     /// No in-sync replica was available for election.
     NoIsrCandidate = "no-isr-candidate",
@@ -102,17 +108,18 @@ cause_ids! {
     ProcessFault = "process-fault",
     /// Connections had not been re-established after a fault.
     Reconnect = "reconnect",
-    /// The cause is unknown: the evidence ends before the chain of waits reaches a fault or a setting.
+    /// The cause is unknown.
     Stuck = "stuck",
-    /// The cluster did not keep up, without any fault.
+    /// A link, a disk or a producer's connection did not keep up, without any fault.
     Overload = "overload",
     /// A client was not running.
     ClientDown = "client-down",
-    /// `acks=0`.
+    /// With `acks=0`, the producer counted records as written without waiting for any broker.
     AcksZero = "acks-0",
-    /// `acks=1`.
+    /// With `acks=1`, a leader acknowledged records that `acks=all` would not have: they were never committed, or the
+    /// ISR was below `min.insync.replicas`.
     AcksOne = "acks-1",
-    /// `acks=all` with an ISR of one replica.
+    /// Records were committed by an ISR of one replica.
     SingleInSyncReplica = "single-in-sync-replica",
     /// A replica outside the ISR became leader.
     UncleanElection = "unclean-election",
@@ -122,17 +129,19 @@ cause_ids! {
     DiskLost = "disk-lost",
     /// All replicas that held the records failed permanently.
     ReplicasLost = "replicas-lost",
-    /// An in-sync replica became leader without committed records.
+    /// An in-sync replica became leader although it lacked some committed records.
     IncompleteLeader = "incomplete-leader",
-    /// Retention deleted records before they were read.
+    /// Retention deleted records before they were read. The rule, time or size, is inferred from their age and the
+    /// hosts' clocks.
     Retention = "retention",
     /// A consumer without a valid offset jumped to the end of the log.
     OffsetReset = "offset-reset",
-    /// A consumer's position was beyond a log truncation.
+    /// A consumer's position was beyond the offset to which the log was truncated.
     Truncation = "truncation",
     /// A stall outlasted the producer's timeouts.
     DeliveryTimeout = "delivery-timeout",
-    /// `send()` blocked because the producer had no metadata for the topic.
+    /// `send()` blocked because the producer had no metadata: it had just started, or had rebootstrapped after losing
+    /// all brokers (the default since 4.0).
     NoMetadata = "no-metadata",
     /// `send()` blocked because `buffer.memory` was exhausted.
     BufferFull = "buffer-full",
@@ -146,27 +155,29 @@ cause_ids! {
     AssignmentNotStored = "assignment-not-stored",
     /// A group was rebalancing, or waiting for a silent member.
     Rebalance = "rebalance",
-    /// The replica that a consumer fetched from was unreachable or had stopped replicating.
+    /// The replica that a consumer fetched from was unreachable, or was a former leader.
     FetchSource = "fetch-source",
     /// The high watermark did not advance.
     HighWatermark = "high-watermark",
-    /// A known bug of Kafka or ZooKeeper.
+    /// A known bug of Kafka or ZooKeeper, confirmed by a rerun.
     KnownDefect = "known-defect",
-    /// An invariant violation without a known bug.
+    /// An invariant violation whose cause is unknown.
     Violation = "violation",
-    /// The faults that coincide with a guest's violation or outage.
+    /// The faults that were active during a guest's violation, missed expectation or longest outage. `explain` and
+    /// `shrink` show which are necessary.
     GuestFaults = "guest-faults",
-    /// The cluster needs an operator.
+    /// A liveness condition was unmet at the end. The text names it, its subject and its waiver.
     NotRecovered = "not-recovered",
-    /// A consumer fetched from a follower that had stopped replicating (KIP-392).
+    /// A consumer with `client.rack` fetched from a follower that was cut off from its leader or out of the ISR. It
+    /// gets no error, and stays there for up to `metadata.max.age.ms`.
     StaleFollower = "stale-follower",
-    /// An operator's step failed or timed out.
+    /// An operator's step failed or timed out. Each such step has a cause of its own.
     StepFailed = "step-failed",
     /// A step elected a replica outside the ISR.
     ManualElection = "manual-election",
     /// A step cancelled a reassignment, and so deleted the only in-sync replicas.
     ReassignmentCancelled = "reassignment-cancelled",
-    /// A step lowered `min.insync.replicas`, so that records were acknowledged with fewer copies.
+    /// A step lowered `min.insync.replicas`, so that the lost records had fewer copies.
     MinIsrLowered = "min-isr-lowered",
     /// A step changed `min.insync.replicas`, which cleared the eligible leader replicas of a leaderless partition.
     EligibleLeadersCleared = "eligible-leaders-cleared",
@@ -180,41 +191,42 @@ cause_ids! {
     TopicDeleted = "topic-deleted",
     /// A consumer missed the first records of a topic that steps had deleted and created again.
     TopicRecreated = "topic-recreated",
-    /// A real consumer committed an offset beyond the records that it had fetched.
+    /// A real consumer committed an offset beyond records that no member of its group had fetched.
     CommitAhead = "commit-ahead",
-    /// A producer could not end its transaction, or did not.
+    /// The producer was down, paused, cut off from its coordinator or unable to write, or kept the transaction open.
     OpenTransaction = "open-transaction",
-    /// A transaction coordinator could not write to `__transaction_state`.
+    /// The coordinator could not write to its partition of `__transaction_state`.
     TransactionCoordinator = "transaction-coordinator",
-    /// A coordinator had not delivered the markers of a decided transaction.
+    /// The outcome was decided, but a marker had not been delivered.
     TransactionMarkers = "transaction-markers",
-    /// A partition had an open transaction that its coordinator did not know of.
+    /// The coordinator did not know of the transaction. The fix has the `kafka-transactions.sh abort` command.
     HangingTransaction = "hanging-transaction",
-    /// A `read_committed` consumer waited for the last stable offset.
+    /// A `read_committed` consumer waited for a stalled LSO.
     LastStableOffset = "last-stable-offset",
-    /// A coordinator aborted a transaction after `transaction.timeout.ms`.
+    /// The coordinator aborted the transaction after `transaction.timeout.ms`.
     TransactionTimeout = "transaction-timeout",
-    /// A newer producer took over a `transactional.id`.
+    /// A newer producer took over the `transactional.id`.
     ProducerFenced = "producer-fenced",
-    /// A group refused the offsets of a transaction after a rebalance.
+    /// The group refused the transaction's offsets after a rebalance (KIP-447).
     GroupFenced = "group-fenced",
-    /// Another error ended a transaction or its producer.
+    /// Another error ended the transaction or its producer.
     TransactionError = "transaction-error",
-    /// An application had stopped after a fatal error.
+    /// The application had stopped after a fatal error. A consumer stops reading a partition if it has no valid offset
+    /// and `auto.offset.reset=none`; its group then violates `L-CONSUME`.
     ApplicationStopped = "application-stopped",
-    /// A delayed EndTxn request ended the next transaction (KAFKA-17754).
+    /// Under protocol version 1, a delayed EndTxn ended the next transaction (KAFKA-17754).
     DelayedEndTxn = "delayed-end-txn",
-    /// A new coordinator sent markers for a decision that was then lost.
+    /// A new coordinator sent markers for a decision that was then lost: the torn transaction.
     UncommittedDecision = "uncommitted-decision",
-    /// A timeout aborted a transaction without fencing its producer (KAFKA-6119).
+    /// A timeout aborted the transaction without fencing its producer (KAFKA-6119).
     UnfencedTimeout = "unfenced-timeout",
-    /// A delayed marker ended the next transaction (KAFKA-19446).
+    /// Under protocol version 2, a delayed marker ended the next transaction (KAFKA-19446).
     LateMarker = "late-marker",
     /// A partition accepted a batch of a fenced epoch (KAFKA-9144).
     FencedWrite = "fenced-write",
-    /// A consume-transform-produce application has a programming error.
+    /// The application has the programming error that `transform.mistake` selects.
     ApplicationMistake = "application-mistake",
-    /// A guarantee of transactions was violated, and the events show no known mechanism.
+    /// The events show no known mechanism.
     BrokenTransaction = "broken-transaction",
 }
 

@@ -45,6 +45,8 @@ use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
 pub use applications::{ClientImpact, OffsetRange, RequestErrors};
+#[doc(hidden)]
+pub use cause::description as cause_description;
 pub use cause::{Cause, CauseId, Symptom};
 pub use diagnosis::Relief;
 pub use recorder::{Recorder, untested_faults};

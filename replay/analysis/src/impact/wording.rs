@@ -371,7 +371,7 @@ impl Reason {
             }
             Self::NoQuorum { is_site_failure: true, .. } => {
                 format!(
-                    "Spread the {} over three sites so that none holds half of them; a witness site with one is enough.{}",
+                    "Spread the {} over three sites; a witness site suffices.{}",
                     voter_name(state),
                     min_isr_after_site_loss(state).unwrap_or_default()
                 )
@@ -423,14 +423,9 @@ fn min_isr_after_site_loss(state: &State) -> Option<String> {
         let outside = |lost: &ProcessId| replicas.iter().filter(|it| state.site(**it) != state.site(*lost)).count();
         let left = replicas.iter().map(outside).min()?;
         let required = state.min_isr(id).value;
-        (1..required).contains(&left).then(|| {
-            format!(
-                " With a quorum, min.insync.replicas={required} would stop writes next: losing a site leaves {} \
-                 only {}.",
-                state.topics.partition(id),
-                many(left as u64, "replica")
-            )
-        })
+        (1..required)
+            .contains(&left)
+            .then(|| format!(" Also, min.insync.replicas={required} stops writes without a site."))
     })
 }
 
@@ -447,18 +442,18 @@ impl fmt::Display for MinIsr {
 }
 
 fn no_quorum(voters: &[ProcessId], votes: usize, lost: usize, state: &State) -> String {
-    let sites: Vec<String> =
-        placement(voters, state).iter().map(|(site, count)| format!("{count} in {site}")).collect();
+    let sites: Vec<String> = placement(voters, state).iter().map(|(site, count)| format!("{site} {count}")).collect();
     let all = voters.len();
     let what = voter_name(state);
-    let sites = sites.join(" + ");
-    let needed = voters.len() / 2 + 1;
+    let sites = sites.join(", ");
     let fact = match votes + lost >= all {
         true if lost == all => format!("All {all} {what} ({sites}) were down"),
-        true => format!("Only {} of the {all} {what} ({sites}) {} left", all - lost, were(all - lost)),
-        false => format!("No side of the network partition had a majority of the {all} {what} ({sites})"),
+        true => {
+            format!("Only {} of the {all} {what} ({sites}) {} left, which is no quorum", all - lost, were(all - lost))
+        }
+        false => format!("No side had a majority of the {what} ({sites})"),
     };
-    format!("{fact}; a quorum needs {needed}. Without it no leader can be elected and no ISR can change.")
+    format!("{fact}, so no leader or ISR could change.")
 }
 
 /// Number of voters in each site that has any.
@@ -485,6 +480,10 @@ pub(super) fn absent(absence: Option<&Absence>, otherwise: &str) -> String {
     match absence {
         Some(Absence::Killed) => "was killed".to_owned(),
         Some(Absence::PowerLoss) => "lost power".to_owned(),
+        // The broker's earlier session still holds its id.
+        Some(Absence::Exited(reason)) if &**reason == "registration failed" => {
+            "had restarted, but could not register".to_owned()
+        }
         Some(Absence::Exited(reason)) => format!("exited ({reason})"),
         Some(Absence::Paused) => "was paused".to_owned(),
         Some(Absence::Starting) => "was restarting".to_owned(),

@@ -44,7 +44,8 @@ impl FigureBound {
         Some(Self { figure, bound: stored.bound, severity: stored.severity, check })
     }
 
-    pub(crate) fn store(self) -> MetricCheck {
+    /// Returns its form in [`Expect::guests`].
+    pub fn store(self) -> MetricCheck {
         MetricCheck {
             metric: format!("{}.{}", self.section(), self.figure),
             name: self.check.unwrap_or_default(),

@@ -61,7 +61,10 @@ impl Selection {
         for path in named {
             match storage.is_dir(path).then(|| searched.next()).flatten() {
                 Some((dir, found, tree)) => selection.add_directory(storage, dir, tree, found, named)?,
-                None => selection.paths.push(path.clone()),
+                None => match tree::source(storage, path) {
+                    Some(entry) => selection.add_other(&entry),
+                    None => selection.paths.push(path.clone()),
+                },
             }
         }
         let mut seen = BTreeSet::new();
@@ -136,6 +139,16 @@ impl Selection {
                 let remedy = format!("Read it with --bootstrap-server; for the cluster in {main}, use `{own}`.");
                 self.unread.push(Unread::new(place, FOREIGN, remedy).hiding(Fact::ALL));
             }
+            // So is a Compose project next to a cluster in the cloud.
+            let managed = Vec::from_iter(apart.iter().copied().filter(|other| other.class == Class::Terraform));
+            if chosen.class == Class::Compose && !managed.is_empty() && !chosen.paths.iter().any(is_named) {
+                let commands = managed.iter().take(MAX_LISTED).map(|other| describe(other));
+                let commands = commands.chain([storage.command(&chosen.paths)]).map(|command| format!("`{command}`"));
+                let problem = format!("this file declares another cluster than {main}");
+                let remedy = format!("Choose one: {}.", Vec::from_iter(commands).join(", "));
+                self.unread
+                    .push(Unread::new(managed[0].paths[0].display().to_string(), problem, remedy).hiding(Fact::ALL));
+            }
             let apart =
                 Vec::from_iter(apart.into_iter().filter(|other| !other.paths.iter().any(is_named)).map(describe));
             if !apart.is_empty() {
@@ -188,7 +201,7 @@ impl Selection {
                 let line = crate::statements::weak_acks_in_source(&entry.text).unwrap_or(1);
                 let remedy = "If producers use it, pass --set acks=1; if not, --set acks=all.";
                 let mut unread =
-                    Unread::new(format!("{name}:{line}"), "this program seems to set a weak `acks`", remedy);
+                    Unread::new(format!("{name}:{line}"), "this program seems to use a weak `acks`", remedy);
                 unread.worst.insert(ACKS.to_owned(), "1".to_owned());
                 self.unread.push(unread);
             }
@@ -324,12 +337,12 @@ fn arguments(deployment: &Deployment, found: &[Deployment], tree: &Tree, root: &
         paths.retain(|path| path.extension().is_none_or(|end| end != "tf") || is_of_cluster(path));
     }
     let is_application = |entry: &&Entry| {
-        crate::detect::is_application(&entry.text)
-            && entry.text.contains("acks")
+        let is_configuration = entry.class == Class::Other && crate::detect::is_application(&entry.text);
+        (entry.class == Class::Source || is_configuration && entry.text.contains("acks"))
             && is_deployed(&entry.path, root)
             && !paths.iter().any(|path| entry.path.starts_with(path))
     };
     let homes: Vec<PathBuf> = found.iter().map(|other| other.home.clone()).collect();
-    let applications = deployments::nearest(tree.of(Class::Other).filter(is_application), home, &homes);
+    let applications = deployments::nearest(tree.entries.iter().filter(is_application), home, &homes);
     [paths, applications].concat()
 }

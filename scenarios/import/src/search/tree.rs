@@ -380,5 +380,16 @@ pub(super) fn has_servers(storage: &dyn Storage, path: &Path) -> bool {
 
 /// Returns whether a manifest may concern Kafka.
 pub(super) fn concerns_kafka(storage: &dyn Storage, path: &Path) -> bool {
-    read(storage, path.to_owned()).is_some()
+    // Many other manifests have `replicas`.
+    let names_kafka = |entry: Entry| {
+        let text = format!("{} {}", entry.path.display(), entry.text).to_lowercase();
+        entry.class != Class::Other || ["kafka", "zookeeper"].iter().any(|word| text.contains(word))
+    };
+    read(storage, path.to_owned()).is_some_and(names_kafka)
+}
+
+/// Returns a file that the user has named, if it is the source of a program with a weak `acks`.
+pub(super) fn source(storage: &dyn Storage, path: &Path) -> Option<Entry> {
+    let is_program = path.extension().is_some_and(|end| PROGRAMS.iter().any(|known| end == *known));
+    is_program.then(|| read(storage, path.to_owned()))?.filter(|entry| entry.class == Class::Source)
 }

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use faultline_report::report::answer::{NamedCause, Status};
-use faultline_report::report::scorecard::MoreMetrics;
+use faultline_report::report::scorecard::{MoreMetrics, Scorecard};
+use faultline_report::result::Finding as RunFinding;
 use faultline_types::time::Span;
 use serde::Serialize;
 
@@ -21,6 +22,8 @@ pub struct Matrix {
     pub outcomes: Vec<Outcome>,
     /// The worst further metrics.
     pub more: Vec<MoreMetrics>,
+    /// The figures and the findings of each seed.
+    pub runs: Vec<Vec<(Scorecard, Vec<RunFinding>)>>,
     /// The longest time for which a reader got nothing from a partition.
     pub without_deliveries: Vec<Span>,
     /// The loss that the failure amounts to.
@@ -110,6 +113,7 @@ impl Matrix {
             matrix.outcomes.push(audit.outcome(failure, trials));
             matrix.more.push(MoreMetrics::worst(trials.iter().map(|it| &it.metrics.more)));
             matrix.without_deliveries.push(trials.iter().map(|it| it.without_deliveries).max().unwrap_or_default());
+            matrix.runs.push(trials.iter().map(|trial| (trial.metrics.clone(), trial.findings.clone())).collect());
             matrix.losses.push(Loss::of(failure));
             matrix.classes.push(classes);
         }

@@ -76,6 +76,7 @@ pub struct Trial {
     /// Whether the failure found no target, and so proves nothing.
     hit_nothing: bool,
     metrics: Scorecard,
+    findings: Vec<Finding>,
     /// Write outage of the producers that are not in an isolated site.
     covered_outage: Span,
     without_deliveries: Span,
@@ -251,6 +252,7 @@ fn trial(failure: &Failure, seed: u64) -> Trial {
         without_deliveries: without_deliveries(impact),
         hit_nothing: result.findings().iter().any(is_untested),
         failed_step: failed.map(|step| format!("{}: {}", step.text, step.detail)),
+        findings: result.findings().to_vec(),
         partitions,
         is_blocked,
         covered_outage: outages.fold(impact.longest_without_producer(), Span::max),

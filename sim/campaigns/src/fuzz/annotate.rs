@@ -24,12 +24,12 @@ pub fn github_warnings(bugs: &[Occurrences<'_>], repeat: impl Fn(u64) -> String)
 }
 
 /// Escapes a message as `@actions/core` does.
-fn data(text: &str) -> String {
+pub fn data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
 /// Escapes a property value as `@actions/core` does.
-fn property(text: &str) -> String {
+pub fn property(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }
 

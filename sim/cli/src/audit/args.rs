@@ -12,6 +12,7 @@ use crate::args::Format;
 use crate::changes::{Changes, seeds_up_to};
 use crate::cluster::ClusterArgs;
 use crate::command_line;
+use crate::fuzz::Annotate;
 use crate::live::LiveArgs;
 use crate::serve::security::SecurityArgs;
 use crate::{gate, repeat};
@@ -97,6 +98,9 @@ pub(crate) struct MoreArgs {
     /// Also print the causes in every failure, and all results of the recommended cluster.
     #[arg(long, short)]
     pub(super) verbose: bool,
+    /// Print annotations for a CI system. Default: `github` if `GITHUB_ACTIONS` is `true`.
+    #[arg(long, value_enum, value_name = "WHERE")]
+    pub(super) annotate: Option<Annotate>,
     #[command(flatten)]
     pub(super) live: LiveArgs,
     #[command(flatten)]
@@ -132,7 +136,7 @@ impl MoreArgs {
         let of_application = repeat::ids::<SecurityArgs>();
         let complete =
             |arg: Arg| if of_application.iter().any(|id| arg.get_id() == id) { arg.requires("command") } else { arg };
-        Self::augment_args(Command::new("")).get_arguments().cloned().map(complete).collect()
+        Self::augment_args(Command::new("")).get_arguments().cloned().map(complete).chain(gate::of_audit()).collect()
     }
 }
 

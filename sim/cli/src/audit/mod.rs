@@ -14,6 +14,7 @@ use faultline_campaigns::audit::failure::Failure as StandardFailure;
 use faultline_campaigns::audit::{Goal, Interrupted};
 use faultline_report::page::Command;
 use faultline_report::report::command::command;
+use faultline_report::report::gates::Gates;
 use faultline_scenario::not_simulated::first_few;
 
 pub use self::args::AuditArgs;
@@ -22,7 +23,8 @@ use super::args::Format;
 use super::campaign::{self, Work};
 use super::changes::Changes;
 use super::cluster::{Chosen, Reassignment};
-use super::{Exit, Failure, gate, input, output, plan, repeat};
+use super::fuzz::wants_annotations;
+use super::{Exit, Failure, command_line, gate, input, output, plan, repeat};
 
 /// Number of partitions above which a missed goal is printed before anything is simulated.
 const LARGE: u64 = 1_000;
@@ -31,9 +33,21 @@ const LARGE: u64 = 1_000;
 ///
 /// # Errors
 /// The input is bad, or the output cannot be written.
-pub(super) fn audit(args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> {
+pub(super) fn audit(args: &AuditArgs, more: &MoreArgs, gates: &Gates) -> Result<Exit, Failure> {
+    let is_application = !more.application.command.is_empty();
+    let unmeasured = ["max-read-outage", "min_availability", "fail_on", "max_duplicates"];
+    let unmeasured = &unmeasured[..if more.migration {
+        4
+    } else if is_application {
+        3
+    } else {
+        0
+    }];
+    if let Some(id) = unmeasured.iter().find(|id| command_line::is_given(id)) {
+        return Err(Failure::Input(format!("--{}: only the audit of a cluster has this gate", id.replace('_', "-"))));
+    }
     let chosen = choose(args, more)?;
-    if !more.application.command.is_empty() {
+    if is_application {
         return application::audit(&chosen, args, more);
     }
     if args.changes.duration.is_some() {
@@ -58,6 +72,7 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> 
         return migration::audit(input, &words, &request, args, more);
     }
     let mut report = Report::analyse(input, &request).map_err(Failure::Input)?;
+    (report.policy, report.gates) = (gate::policy(), *gates);
     let failures = report.failures();
     if let Some(wanted) = &args.show {
         return show(&failures, wanted);
@@ -72,7 +87,12 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> 
     result?;
     report.commands = follow_up(&words, &report);
     match args.format {
-        Format::Text => write!(out, "{}", text::closing(&report, more.verbose))?,
+        Format::Text => {
+            write!(out, "{}", text::closing(&report, more.verbose))?;
+            if wants_annotations(more.annotate) {
+                report.diagnostics(&read_files(args)?).iter().try_for_each(|it| write!(out, "{}", it.github()))?;
+            }
+        }
         Format::Json => {
             remarks.iter().for_each(output::print_stderr);
             json::lines(&report).iter().try_for_each(|line| writeln!(out, "{line}"))?;
@@ -87,7 +107,7 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> 
             .filter(|_| !report.is_withheld())
             .map_or(Ok(()), |directory| write_plans(directory, &report)),
     ];
-    let has_failed = report.violations() > 0 || args.check && !report.meets_goal();
+    let has_failed = report.violations() > 0 || !report.denied().is_empty() || args.check && !report.is_accepted();
     Ok((if has_failed { Exit::Broken } else { Exit::Clean })
         .with_output_errors(written.into_iter().filter_map(Result::err)))
 }

@@ -19,6 +19,11 @@ pub(crate) fn forget_files() {
     SEARCHED.take();
 }
 
+/// Returns the path and text of the files that this command has imported.
+pub(crate) fn last_files() -> Vec<(String, String)> {
+    SEARCHED.with_borrow(|last| last.as_ref().map(|(_, files)| files.editable()).unwrap_or_default())
+}
+
 impl ClusterArgs {
     pub(crate) fn files(&self, more: &[String]) -> Result<Sorted, Failure> {
         let expand_all = |patterns: &[String]| patterns.iter().map(|it| expand(it)).collect::<Result<Vec<_>, _>>();

@@ -16,7 +16,7 @@ use faultline_types::time::Span;
 use faultline_types::zk::release::ZooKeeperRelease;
 
 pub(crate) use self::choose::Chosen;
-pub(crate) use self::files::forget_files;
+pub(crate) use self::files::{forget_files, last_files};
 pub(crate) use self::paths::expand;
 pub(crate) use self::reassignment::Reassignment;
 use crate::experiment::ExperimentArgs;
@@ -33,10 +33,10 @@ pub struct ClusterArgs {
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub cluster: Vec<String>,
     /// Broker `server.properties` files, as paths or patterns. Pass one file per broker, or one for all brokers.
-    #[arg(long, value_name = "FILE", num_args = 1..)]
+    #[arg(long, value_name = "FILE", num_args = 1.., hide = true)]
     pub server_properties: Vec<String>,
     /// ZooKeeper `zoo.cfg` files, one per server or one for all.
-    #[arg(long, value_name = "FILE", num_args = 1.., requires = "server_properties")]
+    #[arg(long, value_name = "FILE", num_args = 1.., requires = "server_properties", hide = true)]
     pub zoo_cfg: Vec<String>,
     /// MirrorMaker's `connect-mirror-maker.properties`, which defines the clusters and replication flows. If you also
     /// pass broker files, they are matched to those clusters by each cluster's `bootstrap.servers`.

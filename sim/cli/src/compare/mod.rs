@@ -34,10 +34,10 @@ pub struct CompareArgs {
     pub vary: Vec<Varied>,
     /// Kafka version of the first scenario, with that version's defaults. The value `fixed` selects an idealised
     /// version without known bugs.
-    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version")]
+    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version", hide = true)]
     pub first_version: Option<String>,
     /// Kafka version of the second scenario. To compare two versions, name the same scenario twice.
-    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version", requires = "second")]
+    #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version", requires = "second", hide = true)]
     pub second_version: Option<String>,
     /// Seeds `A..B`, B excluded. Each seed runs on every variant. Confidence intervals need at least 5 seeds.
     #[arg(long, default_value = "0..50", value_parser = seeds)]

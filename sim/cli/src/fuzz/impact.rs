@@ -115,7 +115,7 @@ impl<'a> Impacts<'a> {
         }
         let Some(worst) = self.status() else {
             return format!(
-                "No invariant was violated in {all}. Impact on clients was not measured; `--fail-on degraded` does that."
+                "No invariant was violated in {all}. Impact on clients was not measured; `--deny degraded` does that."
             );
         };
         if self.is_green() {

@@ -39,10 +39,12 @@ use faultline_scenario::nearest::after_hint;
 use faultline_scenario::swarm::{Configuration, MIGRATION_PROFILE, Profile, Swarm};
 use faultline_types::defect::{Defect, System};
 
+pub(crate) use self::args::Annotate;
 use self::args::{FuzzArgs, StrategyArg};
 use self::repeat::Repeat;
 use self::resume::Request;
 use self::session::Session;
+pub(crate) use self::session::wants_annotations;
 use self::subject::Subject;
 pub(crate) use self::subject::SubjectArgs;
 use super::changes::{Changes, length};

@@ -299,6 +299,12 @@ impl Session {
         if wants_annotations(outputs.annotate) {
             write!(out, "{}", annotate::github_warnings(&report.known_bugs, |seed| provenance.command(seed)))?;
             write!(out, "{}", annotate::github(&summary.groups, |seed| provenance.command(seed)))?;
+            let files = crate::cluster::last_files();
+            for group in &summary.groups {
+                let cause = self.results[&group.smallest].cause();
+                let placed = cause.and_then(|cause| faultline_audit::cause_place(cause, &files));
+                write!(out, "{}", placed.map(|diagnostic| diagnostic.github()).unwrap_or_default())?;
+            }
         }
         if let Some(dir) = dir {
             let path = dir.join(PAGE);
@@ -335,7 +341,7 @@ impl Session {
     }
 }
 
-fn wants_annotations(annotate: Option<Annotate>) -> bool {
+pub(crate) fn wants_annotations(annotate: Option<Annotate>) -> bool {
     match annotate {
         Some(annotate) => annotate == Annotate::Github,
         None => std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| value == "true"),

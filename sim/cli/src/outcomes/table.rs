@@ -105,6 +105,7 @@ impl Table {
         let mut lines = vec![
             format!("{}  {cells}: {pass} passed, {degraded} degraded, {fail} failed{marks}", worst.worst.status),
             format!("Worst cell ({}): {}", worst.name(), worst.worst.headline),
+            self.failed_sends(),
             format!("Each cell ran {} with a light load: {}.", many(self.seeds, "seed"), self.load),
         ];
         lines.extend(self.not_simulated.iter().map(|gap| format!("Not simulated: {gap}")));
@@ -112,6 +113,17 @@ impl Table {
             lines.push(format!("Variants that do not fit this cluster or duration: {}.", self.skipped.join(", ")));
         }
         lines
+    }
+
+    /// Returns a sentence on the shortest cut with which a send failed.
+    fn failed_sends(&self) -> String {
+        let failing = self.cells().filter(|placed| placed.cell.tally.max(|run| run.failed_sends) > 0);
+        let Some(first) = failing.min_by_key(|placed| placed.duration) else {
+            return "No send failed.".to_owned();
+        };
+        let shorter = self.durations.iter().filter(|duration| **duration < first.duration).max();
+        let safe = shorter.map(|duration| format!(", and none with {}", show_duration(*duration))).unwrap_or_default();
+        format!("Sends failed from a cut of {} ({}){safe}.", show_duration(first.duration), first.case.name)
     }
 
     /// Returns the statements of `cell` for one aspect, with a note if an interrupt left it incomplete.

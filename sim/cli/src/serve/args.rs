@@ -13,7 +13,7 @@ use super::topics::{self, NewTopic};
 use crate::args::Format;
 use crate::cluster::ClusterArgs;
 use crate::cut::CutArgs;
-use crate::gate::{ALLOW_KNOWN_BUGS, GateArgs};
+use crate::gate::GateArgs;
 
 const CUT: &str = "Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`. It \
                    starts 10s after the first request. Without `--cut-site`, every site is partitioned from every other";
@@ -22,7 +22,6 @@ const NETWORK: &str = "Addresses";
 /// Arguments of `sim serve`.
 #[derive(Debug, Args)]
 #[command(mut_arg("min_availability", |arg| arg.hide(true)))]
-#[command(mut_arg(ALLOW_KNOWN_BUGS, |arg| arg.hide(true)))]
 #[command(arg = crate::gate::max_lag(), args = MoreArgs::all())]
 #[command(mut_arg("cut", |arg| arg.help(CUT)))]
 pub struct ServeArgs {

@@ -61,7 +61,9 @@ pub(super) fn serve(args: &ServeArgs, more: &MoreArgs, gates: &Gates) -> Result<
     console.error.map_or(Ok(()), Err)?;
     let was_interrupted = console.interrupted.load(Ordering::Relaxed);
     let status = console.application.map(Application::finish).transpose()?;
-    let verdict = Verdict::of(recording, args.seed, gates).map_err(|error| anyhow!(error))?;
+    let mut verdict = Verdict::of(recording, args.seed, gates).map_err(|error| anyhow!(error))?;
+    let policy = crate::gate::policy();
+    verdict.report.result.deny(|id| policy.denies_without_gate(id));
     if let Some(fixture) = console.fixture {
         return fixture.finish(args, gates, &verdict);
     }
@@ -82,6 +84,9 @@ fn choose(args: &ServeArgs, more: &MoreArgs) -> Result<Served, Failure> {
     crate::guests::refuse(&chosen.scenario, "serve", "its clients run outside the simulation; use `run`")?;
     // Expectations are dropped in any case, so the cut's remark about them is not wanted.
     let mut scenario = args.cut.apply(chosen.scenario, &mut Vec::new())?;
+    if !crate::gate::policy().invariants().is_empty() {
+        crate::changes::Changes::default().of_workload().apply(&mut scenario).map_err(Failure::Input)?;
+    }
     if args.no_faults || is_test && !args.cut.is_given() {
         (scenario.faults, scenario.chaos, scenario.rollback) = Default::default();
     }
@@ -113,7 +118,7 @@ fn options(args: &ServeArgs, gates: &Gates) -> Result<(Options, Credentials), Fa
     }
     if gates.allows_bugs() {
         let why = "the proof needs reruns, in which real clients would react differently; use --kafka-version fixed";
-        return Err(Failure::Input(format!("--allow-known-bugs: {why}")));
+        return Err(Failure::Input(format!("known bugs cannot be allowed: {why}")));
     }
     if args.bind.is_unspecified() && args.advertise.is_none() {
         let why =

@@ -1,6 +1,7 @@
 //! Observes a run and builds its page.
 
 use faultline_analysis::impact::consumption::Consumption;
+use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::per_cluster::PerCluster;
 use faultline_analysis::timeline::topics::TopicNames;
@@ -118,15 +119,15 @@ impl Collector {
     /// Returns the page. It still lacks the commands, and also the causal chain and messages that
     /// [`super::add_details`] adds.
     pub fn finish(self, finished: &Finished) -> Page {
-        self.page(finished, |_| {})
+        self.page(finished, |_, _| {})
     }
 
-    fn page(mut self, finished: &Finished, rerun: impl FnOnce(&mut RunResult)) -> Page {
+    fn page(mut self, finished: &Finished, rerun: impl FnOnce(&mut RunResult, &[Line])) -> Page {
         let (start, end) = (self.start, finished.outcome.ended);
         self.end_seconds(end);
         let consumption = Consumption::of(self.reporter.recorder(), end);
         let RunReport { mut result, timeline, .. } = RunReport::new(self.reporter, finished);
-        rerun(&mut result);
+        rerun(&mut result, &timeline);
         let to = seconds(end, start);
         let violated = violations(&finished.judgement, &result.topics, start);
         let mut partitions = Vec::new();
@@ -154,11 +155,7 @@ impl Collector {
         consumption.mirrors.iter().for_each(|mirror| mirrors::mark(&mut lanes, mirror, start));
         self.service.mark(&mut lanes, &result.impact, start, end);
         self.failures.mark(&mut lanes, start, end);
-        let line = |line: faultline_analysis::timeline::builder::Line| TimelineRow {
-            at: seconds(line.at, start),
-            topic: line.topic,
-            text: line.text,
-        };
+        let line = |line: Line| TimelineRow { at: seconds(line.at, start), topic: line.topic, text: line.text };
         Page {
             title: self.title,
             verdict: verdict::text(&result, &finished.judgement, false),
@@ -182,8 +179,8 @@ impl Collector {
     }
 }
 
-/// Like [`Collector::finish`], and lets `rerun` test the claims of the result first.
-pub fn with_reruns(collector: Collector, finished: &Finished, rerun: impl FnOnce(&mut RunResult)) -> Page {
+/// Like [`Collector::finish`], and lets `rerun` test the claims of the result first. It also gets the timeline.
+pub fn with_reruns(collector: Collector, finished: &Finished, rerun: impl FnOnce(&mut RunResult, &[Line])) -> Page {
     collector.page(finished, rerun)
 }
 

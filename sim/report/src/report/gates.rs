@@ -105,7 +105,7 @@ impl Gates {
         if self.fail_on_no_recovery && more.marks.has(Mark::NoRecovery) {
             // Only a loss is graver. An outage follows from it.
             let place = exceeded.iter().take_while(|(flag, _)| *flag == "--max-lost").count();
-            let text = format!("the cluster did not recover (limit: {FAIL_ON_NO_RECOVERY})");
+            let text = format!("the cluster did not recover (limit: --deny not-recovered)");
             exceeded.insert(place, (FAIL_ON_NO_RECOVERY, text));
         }
         if let Some(maximum) = self.max_read_outage {
@@ -126,7 +126,7 @@ impl Gates {
         }
         if self.fail_on_split_brain && metrics.split_brain_ns > Span::ZERO {
             let length = about(metrics.split_brain_ns);
-            let text = format!("two controllers were active for {length} (limit: {FAIL_ON_SPLIT_BRAIN})");
+            let text = format!("two controllers were active for {length} (limit: --deny split-brain)");
             exceeded.push((FAIL_ON_SPLIT_BRAIN, text));
         }
         exceeded

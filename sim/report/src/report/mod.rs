@@ -1,5 +1,5 @@
-//! The parts of a run's report. [`outcome`] collects the [result](crate::result) with the timeline. [`verdict`],
-//! [`text`], [`numbers`] and [`invariants`] render it as text, and [`json`] as JSON Lines.
+//! The parts of a run's report. [`outcome`] collects the [result](crate::result) with the timeline. [`summary`],
+//! [`verdict`], [`text`], [`numbers`] and [`invariants`] render it as text, and [`json`] as JSON Lines.
 
 pub mod answer;
 pub mod applications;
@@ -16,6 +16,7 @@ pub mod glance;
 mod guest_board;
 pub mod guest_metrics;
 pub mod guests;
+mod incidents;
 pub mod invariants;
 pub mod json;
 pub mod limits;
@@ -30,6 +31,7 @@ mod rejections;
 pub mod scorecard;
 pub mod split_brain;
 pub mod steps;
+pub mod summary;
 pub mod text;
 pub mod transactions;
 pub mod verdict;

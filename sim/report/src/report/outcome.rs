@@ -84,6 +84,12 @@ impl RunReport {
         }
     }
 
+    /// Formats the results of the steps and of the guests.
+    pub fn tables(&self, finished: &Finished) -> String {
+        let guests = finished.judgement.guests.as_ref().map(guests::table).unwrap_or_default();
+        steps::table(&self.result.impact.steps, finished.start) + &guests
+    }
+
     /// Formats the steps, timeline, metrics and invariants. `verbose` lists every invariant and expectation.
     pub fn details(&self, finished: &Finished, verbose: bool) -> String {
         let impact = &self.result.impact;
@@ -107,7 +113,10 @@ impl RunReport {
         }
         let reports = &violations::with_names(finished, &self.result.topics);
         let _ = match verbose {
-            true => write!(out, "{}{}", invariants::table(reports), verdict::expectations(&finished.judgement)),
+            true => {
+                let expectations = verdict::expectations(&finished.judgement);
+                write!(out, "{}{}{expectations}", invariants::table(reports), invariants::permitted(reports))
+            }
             false => write!(out, "{}{}", invariants::families(reports), invariants::permitted(reports)),
         };
         out

@@ -41,6 +41,18 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     for line in scenario.description.lines() {
         let _ = writeln!(out, "           {line}");
     }
+    out.push_str(&set_up(scenario));
+    out.push_str(&phases(scenario, schedule));
+    out
+}
+
+/// Formats the scenario's name and clusters.
+pub fn short_header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String {
+    format!("scenario   {} (seed {seeds})\n{}{}", scenario.name, set_up(scenario), instant_starts(scenario, schedule))
+}
+
+fn set_up(scenario: &Scenario) -> String {
+    let mut out = String::new();
     if !scenario.has_cluster() {
         let _ = writeln!(out, "sites      {}", scenario.topology.sites.join(", "));
     } else if scenario.cluster_name.is_empty() {
@@ -50,7 +62,19 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
         scenario.cluster_ids().for_each(|id| out.push_str(&cluster(&scenario.seen_from(id), "")));
     }
     out.push_str(&super::guests::header(scenario));
-    out.push_str(&links(&scenario.topology));
+    out
+}
+
+fn instant_starts(scenario: &Scenario, schedule: &Schedule) -> &'static str {
+    let has_restart = schedule.faults.iter().any(|timed| matches!(timed.fault, Fault::Restart { .. }));
+    if has_restart && scenario.broker_restart_time().1 == Span::ZERO {
+        return "start-up   servers start instantly, so restarts look cheaper than they are; set `supervisor.start_up`\n";
+    }
+    ""
+}
+
+fn phases(scenario: &Scenario, schedule: &Schedule) -> String {
+    let mut out = links(&scenario.topology);
     let warm_up = about(scenario.phases.warm_up);
     let faults = about(scenario.phases.faults);
     let last = if scenario.guests.is_empty() { "a final read" } else { "the final phase" };
@@ -62,11 +86,8 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
             if minimum == maximum { about(maximum) } else { format!("{} to {}", about(minimum), about(maximum)) };
         let who = if scenario.broker_start_up.is_some() { "a restarted broker" } else { "a server" };
         let _ = writeln!(out, "start-up   {who} takes {range} to start");
-    } else if schedule.faults.iter().any(|timed| matches!(timed.fault, Fault::Restart { .. })) {
-        out.push_str(
-            "start-up   servers start instantly, so restarts look cheaper than they are; set `supervisor.start_up`\n",
-        );
     }
+    out.push_str(instant_starts(scenario, schedule));
     if schedule.faults.iter().all(|timed| timed.fault.operation().is_some()) {
         out.push_str("schedule   no faults\n");
     }

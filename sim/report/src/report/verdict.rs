@@ -39,7 +39,12 @@ pub fn text(result: &RunResult, results: &CheckResults, verbose: bool) -> String
 
 /// Formats the part of the verdict that needs no rerun: the headline, the violation and the other effects.
 pub fn effects(result: &RunResult, results: &CheckResults) -> String {
-    let mut out = headline(result) + "\n";
+    format!("{}\n{}", headline(result), finding_rows(result, results, 1))
+}
+
+/// Formats the violation and the findings, without the first `skipped` ones.
+pub fn finding_rows(result: &RunResult, results: &CheckResults, skipped: usize) -> String {
+    let mut out = String::new();
     let violated = violations::in_order(results);
     if let [(report, first), later @ ..] = &violated[..] {
         rows(&mut out, "Invariant", [format!("{} ({})", report.law.description(), report.source)]);
@@ -55,7 +60,7 @@ pub fn effects(result: &RunResult, results: &CheckResults) -> String {
             rows(&mut out, "Then", [format!("{count} violated {when}, mostly as a consequence: {names}")]);
         }
     }
-    rows(&mut out, "Impact", result.findings()[1..].iter().map(|effect| effect.text.clone()));
+    rows(&mut out, "Impact", result.statements().skip(skipped).map(|(_, text)| text.to_owned()));
     out
 }
 

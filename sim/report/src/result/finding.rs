@@ -29,6 +29,11 @@ impl Finding {
         Self::new(kind, text).harmless_if(length <= limit)
     }
 
+    /// Returns whether `--deny` applies to it: it is no stall within the limit of its kind.
+    pub fn is_deniable(&self) -> bool {
+        self.status != Pass || self.kind.limit().is_none()
+    }
+
     /// Makes the finding pass if the run shows that it did no harm.
     #[must_use]
     pub(crate) fn harmless_if(self, is_harmless: bool) -> Self {
@@ -38,6 +43,7 @@ impl Finding {
 
 struct Row {
     id: &'static str,
+    text: &'static str,
     /// The status of a finding that is neither harmless nor within the limit.
     status: Status,
     limit: Option<Span>,
@@ -49,25 +55,26 @@ const READS: Option<Span> = Some(MAX_PASSING_READ_OUTAGE);
 const ANY: Option<Span> = None;
 
 macro_rules! kinds {
-    ($($kind:ident = $id:literal, $status:ident, $limit:ident $(, $symptom:ident)?;)*) => {
-        /// The kind of a finding. `docs/reference/verdicts.md` describes each.
+    ($($(#[doc = $doc:literal])+ $kind:ident = $id:literal, $status:ident, $limit:ident $(, $symptom:ident)?;)*) => {
+        /// The kind of a finding.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Kind {
-            $(#[doc = concat!("`", $id, "`.")] $kind,)*
+            $($(#[doc = $doc])+ $kind,)*
             /// An effect that a user of the library has added to an `Answer`.
             Other(&'static str),
         }
 
         impl Kind {
-            const ALL: &[Self] = &[$(Self::$kind),*];
+            /// All kinds but [`Self::Other`].
+            pub const ALL: &[Self] = &[$(Self::$kind),*];
 
             fn row(self) -> Row {
                 match self {
                     $(Self::$kind => {
                         let symptom = None$(.or(Some(Symptom::$symptom)))?;
-                        Row { id: $id, status: $status, limit: $limit, symptom }
+                        Row { id: $id, text: concat!($($doc),+), status: $status, limit: $limit, symptom }
                     })*
-                    Self::Other(id) => Row { id, status: Pass, limit: ANY, symptom: None },
+                    Self::Other(id) => Row { id, text: "", status: Pass, limit: ANY, symptom: None },
                 }
             }
         }
@@ -78,92 +85,162 @@ macro_rules! kinds {
 // explain it. Failed sends and transactions have no symptom: they follow from a stall, whose chain leads to the fault.
 kinds! {
     // Checks.
+    /// An invariant was violated.
     Invariant = "invariant", Fail, ANY;
+    /// An expectation of the scenario was not met. One with the severity `warning` passes.
     Expectation = "expectation", Fail, ANY;
+    /// A gate was missed.
     Limit = "limit", Fail, ANY;
 
     // Premises.
+    /// The observations of real hosts end early.
     IncompleteHistory = "incomplete-history", Fail, ANY;
+    /// No fault hit anything. If only some missed, they are listed and the run can pass.
     UntestedFaults = "untested-faults", Degraded, ANY;
+    /// A run on real hosts did not show the number of active controllers. A gate on it fails.
     UnobservedControllers = "unobserved-controllers", Degraded, ANY;
+    /// A run on real hosts did not show the replicas' logs. A gate on lost records fails.
     UnobservedLogs = "unobserved-logs", Degraded, ANY;
+    /// A run on real hosts did not show the subject of its recorded failure.
     Unobservable = "unobservable", Degraded, ANY;
+    /// A session of `sim serve` ended before all its faults had begun.
     MissedFaults = "missed-faults", Degraded, ANY;
+    /// No client connected to a session of `sim serve`.
     NoClients = "no-clients", Degraded, ANY;
+    /// A session of `sim serve` rejected connections.
     RejectedConnections = "rejected-connections", Degraded, ANY;
+    /// The run stopped at a violation, so its metrics end there.
     Stopped = "stopped", Pass, ANY;
 
     // Lasting harm.
+    /// An acknowledged record was lost.
     LostRecords = "lost-records", Degraded, ANY, LostRecords;
+    /// A consumer moved past a record without reading it.
     SkippedRecords = "skipped-records", Degraded, ANY, SkippedRecords;
+    /// Committed metadata was lost, in a way that the configuration allows.
     LostMetadata = "lost-metadata", Degraded, ANY;
+    /// A group lost committed offsets, in a way that the configuration allows.
     LostOffsets = "lost-offsets", Degraded, ANY;
+    /// A transaction lost its guarantees, in a way that the configuration allows.
     BrokenTransactions = "broken-transactions", Degraded, ANY;
+    /// The cluster did not recover.
     NotRecovered = "not-recovered", Degraded, ANY, NoRecovery;
 
     // Writes.
+    /// A producer could not write to a partition.
     WriteOutage = "write-outage", Degraded, WRITES, WriteOutage;
+    /// No producer was running.
     NoProducer = "no-producer", Degraded, WRITES, WriteOutage;
+    /// A producer was blocked in `send()`.
     BlockedSends = "blocked-sends", Degraded, WRITES, WriteOutage;
+    /// Most of a producer's writes, or of those to one partition, were slow for over 35 s.
     SlowWrites = "slow-writes", Degraded, ANY, WriteOutage;
+    /// A send failed, even if its outcome is indeterminate.
     FailedSends = "failed-sends", Degraded, ANY;
+    /// Records were written twice. Those of simulated producers pass.
     Duplicates = "duplicates", Degraded, ANY;
+    /// Some writes were not acknowledged within 1 s.
     Availability = "availability", Pass, ANY;
 
     // Reads.
+    /// An acknowledged record waited for a consumer.
     ConsumerDelay = "consumer-delay", Degraded, READS, ConsumerDelay;
+    /// A group could not commit its offsets.
     CommitOutage = "commit-outage", Degraded, READS, ConsumerDelay;
+    /// An acknowledged record waited for a mirror.
     MirrorLag = "mirror-lag", Degraded, READS, ConsumerDelay;
+    /// A mirror was overdue with a group's translated offsets.
     StuckCheckpoints = "stuck-checkpoints", Degraded, READS, ConsumerDelay;
+    /// A reader did not catch up under load.
     SlowReads = "slow-reads", Degraded, ANY, ConsumerDelay;
+    /// A reader had not received all acknowledged records at the end.
     UnreadRecords = "unread-records", Degraded, ANY, ConsumerDelay;
+    /// A group of real consumers ended with a lag.
     FinalLag = "final-lag", Pass, ANY;
 
     // Transactions.
+    /// One transaction held a partition's last stable offset (LSO) for at least 1 s longer than its producer's commit
+    /// interval. `read_committed` consumers see nothing beyond it.
     LsoStall = "lso-stall", Degraded, WRITES, LsoStall;
+    /// An application waited to end a transaction or to initialise its producer. It sends nothing meanwhile, so the
+    /// wait counts as write outage.
     BlockedTransactions = "blocked-transactions", Degraded, WRITES, WriteOutage;
+    /// A commit was sent and then failed, so the application cannot know the outcome. The cause states the true one.
     UnknownTransactions = "unknown-transactions", Degraded, ANY;
+    /// Transactions were aborted by a timeout, by fencing or after an error.
     AbortedTransactions = "aborted-transactions", Degraded, ANY;
+    /// A producer became unusable, and the application created a new one. The cause names the call, the Java exception
+    /// and the protocol version.
     FatalProducerError = "fatal-producer-error", Degraded, ANY;
+    /// The application stopped after a fatal error (`on_fatal`).
     ApplicationStopped = "application-stopped", Degraded, ANY;
 
     // Coordination.
+    /// Two controllers were active. Any length counts unless the stale one is known to have been fenced.
     SplitBrain = "split-brain", Degraded, WRITES, SplitBrain;
+    /// No metadata could be committed.
     MetadataStall = "metadata-stall", Pass, ANY, MetadataStall;
+    /// An application could not write to ZooKeeper.
     ZooKeeperOutage = "zookeeper-outage", Pass, ANY, MetadataStall;
+    /// No controller was active.
     NoController = "no-controller", Pass, ANY;
+    /// A group's rebalance was abandoned.
     FailedRebalances = "failed-rebalances", Pass, ANY;
+    /// A client was down or paused.
     ClientDowntime = "client-downtime", Pass, ANY;
 
     // An operator's steps.
+    /// An operator's step failed or timed out, even with `continue_on_error`.
     FailedStep = "failed-step", Degraded, ANY, FailedStep;
+    /// Steps were skipped, because an earlier one did not succeed.
     SkippedSteps = "skipped-steps", Degraded, ANY;
+    /// Steps left a partition offline or under-replicated.
     ImpairedPartitions = "impaired-partitions", Degraded, ANY, UnsettledPartitions;
+    /// Steps left a reassignment in progress.
     OpenReassignments = "open-reassignments", Degraded, ANY, UnsettledPartitions;
 
     // Real applications. Each of these findings comes with its own cause.
+    /// The host of a real client lost power, and no other client took over.
     ClientDown = "client-down", Degraded, ANY;
+    /// A real producer stopped writing, and did not resume.
     SilentProducer = "silent-producer", Degraded, ANY;
+    /// A real consumer stopped reading, and did not resume.
     StoppedConsumer = "stopped-consumer", Degraded, ANY;
+    /// A real consumer was still blocked at the end, or its requests failed.
     StalledConsumer = "stalled-consumer", Degraded, ANY;
+    /// A real producer seems to have given up records during an outage.
     ExpiredRecords = "expired-records", Degraded, ANY;
+    /// A real consumer began to read after the first records.
     SkippedStart = "skipped-start", Degraded, ANY;
+    /// A group of real consumers committed no offset.
     NoCommits = "no-commits", Degraded, ANY;
+    /// A real client depended on one bootstrap server.
     SingleBootstrap = "single-bootstrap", Degraded, ANY;
+    /// A real client exited with records in flight, and another instance continued.
     InterruptedWrites = "interrupted-writes", Degraded, ANY;
 
     // Guests.
+    /// One metric of the guests had an outage. Any failed operation counts.
     GuestOperations = "guest-operations", Degraded, WRITES;
+    /// A guest that is not a client returned an error, or a client was not running at the end and had not returned.
     GuestExits = "guest-exits", Degraded, ANY;
+    /// The guests ran without an error.
     GuestsRan = "guests-ran", Pass, ANY;
 
     // What did not go wrong.
+    /// No record was sent.
     NoRecords = "no-records", Pass, ANY;
+    /// No write stalled for 1 s or more.
     NoOutage = "no-outage", Pass, ANY;
+    /// No acknowledged record was lost.
     NoLoss = "no-loss", Pass, ANY;
+    /// No mirror fell 1 s or more behind.
     NoMirrorLag = "no-mirror-lag", Pass, ANY;
+    /// No transaction failed.
     TransactionsCommitted = "transactions-committed", Pass, ANY;
+    /// All steps succeeded.
     StepsDone = "steps-done", Pass, ANY;
+    /// The cluster recovered.
     Recovered = "recovered", Pass, ANY;
 }
 
@@ -174,8 +251,18 @@ impl Kind {
     }
 
     /// Returns the kind with an id.
-    pub(crate) fn named(id: &'static str) -> Self {
+    pub fn named(id: &'static str) -> Self {
         Self::ALL.iter().copied().find(|kind| kind.id() == id).unwrap_or(Self::Other(id))
+    }
+
+    /// Returns the sentences that describe it.
+    pub fn description(self) -> &'static str {
+        self.row().text.trim_start()
+    }
+
+    /// Returns the length up to which such a finding still passes, if it has a length.
+    pub fn limit(self) -> Option<Span> {
+        self.row().limit
     }
 
     /// Returns the symptom whose causes explain such a finding.
@@ -188,25 +275,11 @@ impl Kind {
 mod tests {
     use super::*;
 
-    /// The manual is the specification of the table: each of its rows names ids, and the status that they give.
     #[test]
-    fn every_kind_has_the_status_and_the_limit_that_the_manual_gives_it() {
-        let manual = include_str!("../../../../docs/reference/verdicts.md");
-        for &kind in Kind::ALL {
-            let id = format!("`{}`", kind.id());
-            let mut rows = manual.lines().map(|line| Vec::from_iter(line.split('|').map(str::trim)));
-            let row = rows
-                .find(|cells| cells.get(1).is_some_and(|ids| ids.contains(&id)))
-                .unwrap_or_else(|| panic!("the manual has no row for {id}"));
-
-            let (status, limit) = row[2].split_once(" above ").map_or((row[2], None), |(a, b)| (a, Some(b)));
-            assert_eq!(Finding::new(kind, "").status.to_string(), status, "{id}");
-            let limit = limit.map(|limit| Span::from_secs(limit.trim_end_matches(" s").parse().unwrap()));
-            assert_eq!(kind.row().limit, limit, "{id}");
-            if let Some(limit) = limit {
-                let status = |length| Finding::lasting(kind, length, String::new()).status;
-                assert_eq!([status(limit), status(limit + Span::from_ns(1))], [Pass, Degraded], "{id}");
-            }
+    fn a_finding_with_a_length_passes_up_to_its_limit() {
+        for (kind, limit) in Kind::ALL.iter().filter_map(|kind| Some((*kind, kind.limit()?))) {
+            let status = |length| Finding::lasting(kind, length, String::new()).status;
+            assert_eq!([status(limit), status(limit + Span::from_ns(1))], [Pass, Degraded], "{kind:?}");
         }
     }
 

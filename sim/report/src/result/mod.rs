@@ -178,6 +178,11 @@ impl RunResult {
         &self.gates
     }
 
+    /// Returns the known bugs that explain all its failures, and that the user has allowed.
+    pub fn allowed_bugs(&self) -> &[KnownBug] {
+        &self.allowed_bugs
+    }
+
     /// Returns the flag and the description of each missed gate, the gravest first.
     pub fn missed_gates(&self) -> &[(&'static str, String)] {
         &self.verdict.missed
@@ -203,6 +208,14 @@ impl RunResult {
         for outcome in [&mut finished.outcome, &mut finished.recorded] {
             gates.store(outcome, self.missed_gates().first().cloned());
         }
+    }
+
+    /// Fails the run if it has a finding whose id `is_denied`.
+    pub fn deny(&mut self, is_denied: impl Fn(&str) -> bool) {
+        let denied = self.measured.iter().filter(|finding| finding.is_deniable() && is_denied(finding.kind.id()));
+        let missed = denied.map(|finding| format!("{} (limit: --deny {})", finding.text, finding.kind.id()));
+        self.measured.extend(Vec::from_iter(missed.map(|text| Finding::new(Kind::Limit, text))));
+        self.judge();
     }
 
     /// Lowers the status to DEGRADED, because all failures come from these allowed bugs.

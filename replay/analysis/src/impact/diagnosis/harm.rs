@@ -198,8 +198,8 @@ impl Harm {
             Self::Absent(process, absence) => format!("{} {}.", name(process), absent(Some(absence), "")),
             Self::Blocked(from, to) => format!("{} was cut off from {}.", name(from), name(to)),
             Self::Retransmitting(from, to) => format!(
-                "The path from {} to {} worked again, but their connection was still waiting for TCP's exponential \
-                 backoff or for a request timeout.",
+                "The path from {} to {} worked again, but their connection still waited for TCP's exponential \
+                 backoff or a request timeout.",
                 name(from),
                 name(to)
             ),

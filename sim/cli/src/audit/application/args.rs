@@ -46,9 +46,9 @@ pub(crate) struct ApplicationArgs {
     /// Run only these failures after the baseline, such as `zone-a-lost,killed-after-commit`.
     #[arg(long, value_name = "FAILURE", value_delimiter = ',', requires = "command", help_heading = HEADING)]
     pub(super) failures: Vec<String>,
-    /// Maximum number of duplicates per failure. Default: those that at-least-once delivery implies, or none if the
-    /// results are written in transactions.
-    #[arg(long, value_name = "N", requires = "command", help_heading = HEADING)]
+    /// Maximum number of duplicates per failure. Default for an application: those that at-least-once delivery
+    /// implies, or none if the results are written in transactions.
+    #[arg(long, value_name = "N", help_heading = gate::HEADING)]
     pub(super) max_duplicates: Option<u64>,
     /// Time that the application gets to start, and to catch up after a failure.
     #[arg(long, value_name = "SPAN", default_value = "2m", value_parser = gate::span, requires = "command", help_heading = HEADING)]

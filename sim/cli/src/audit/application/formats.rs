@@ -42,7 +42,7 @@ pub(super) fn junit(report: &Report) -> anyhow::Result<String> {
     for outcome in &report.outcomes {
         let described = format!("{}\n{}repeat {}\n", result(outcome), rows(details(outcome)), report.repeat(outcome));
         let mut status = TestCaseStatus::success();
-        if let Some(finding) = outcome.findings.first().filter(|_| report.rejects(outcome.status)) {
+        if let Some(finding) = report.objection(outcome) {
             status = TestCaseStatus::non_success(if outcome.tested {
                 NonSuccessKind::Failure
             } else {

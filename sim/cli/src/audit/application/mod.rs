@@ -53,7 +53,7 @@ pub(super) fn audit(chosen: &Chosen, args: &AuditArgs, more: &MoreArgs) -> Resul
         output::page(args.page.as_deref(), || formats::html(&report)),
         more.application.junit.iter().try_for_each(|path| super::write(path, &formats::junit(&report)?)),
     ];
-    let exit = if report.rejects(report.status()) { Exit::Broken } else { Exit::Clean };
+    let exit = if report.is_rejected() { Exit::Broken } else { Exit::Clean };
     Ok(exit.with_output_errors(written.into_iter().filter_map(Result::err)))
 }
 

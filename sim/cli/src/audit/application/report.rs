@@ -14,6 +14,7 @@ use faultline_scenario::not_simulated::first_few;
 use faultline_types::id::Topic;
 
 use faultline_audit::Rows;
+use faultline_audit::policy::DEGRADED;
 
 pub(super) struct Report {
     pub(super) settings: Settings,
@@ -35,7 +36,7 @@ pub(super) fn result(outcome: &Outcome) -> String {
 /// Returns the lines that explain a finding.
 pub(super) fn explanation(finding: &Finding) -> Rows {
     let fix = finding.fix.clone().filter(|_| finding.status != Status::Pass);
-    vec![("Cause", vec![finding.cause.clone()]), ("Fix", Vec::from_iter(fix))]
+    vec![("Cause", vec![format!("{} [{}]", finding.cause, finding.id)]), ("Fix", Vec::from_iter(fix))]
 }
 
 /// Returns the paths of an outcome's files.
@@ -57,8 +58,18 @@ impl Report {
         self.worst().status
     }
 
-    pub(super) fn rejects(&self, status: Status) -> bool {
-        status >= if self.is_strict { Status::Degraded } else { Status::Fail }
+    /// Returns the finding for which an outcome fails the command.
+    pub(super) fn objection<'a>(&self, outcome: &'a Outcome) -> Option<&'a Finding> {
+        let policy = crate::gate::policy();
+        let least = if self.is_strict || policy.denies(DEGRADED) { Status::Degraded } else { Status::Fail };
+        outcome.findings.iter().find(|it| policy.denies(it.id) || it.status >= least && !policy.allows(it.id))
+    }
+
+    /// Returns whether the command fails.
+    pub(super) fn is_rejected(&self) -> bool {
+        let is_unexplained = |outcome: &Outcome| outcome.findings.iter().all(|finding| finding.status < outcome.status);
+        let least = if self.is_strict { Status::Degraded } else { Status::Fail };
+        self.outcomes.iter().any(|it| self.objection(it).is_some() || it.status >= least && is_unexplained(it))
     }
 
     fn worst(&self) -> &Outcome {

@@ -1,0 +1,424 @@
+//! The first screen of a run: what happened, what it cost, why, and what to do. [`verdict`] has all findings and causes.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::released::{self, without_state};
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::{grouped, many};
+use faultline_invariants::Family;
+use faultline_run::run::Finished;
+use faultline_types::defect::{self, Defect};
+use faultline_types::id::FaultId;
+use faultline_types::time::{Instant, Span};
+
+use super::answer::Status;
+use super::effects::outage;
+use super::incidents::{self, Incident};
+use super::marks::Mark;
+use super::verdict::{self, rows};
+use super::{causes, failure, violations};
+use crate::plan::Plan;
+use crate::result::{Finding, Kind, RunResult};
+
+/// Most incidents in a sentence, and in the list of faults. The others are counted.
+const MAX_BLAMED: usize = 2;
+const MAX_LISTED: usize = 8;
+/// Most findings besides the headline.
+const MAX_FURTHER: usize = 3;
+/// Readers always stall while writers do. A longer stall by this much is a finding of its own.
+const READ_MARGIN: Span = Span::from_secs(10);
+
+/// The sentences about one run. Its result is passed to each method, because reruns add to it in between.
+#[derive(Debug)]
+pub struct Summary<'a> {
+    plan: &'a Plan,
+    finished: &'a Finished,
+    incidents: Vec<Incident>,
+}
+
+/// The consequence that a headline states.
+struct Lead {
+    clause: String,
+    /// The kinds of finding that the clause covers.
+    covers: Vec<Kind>,
+    symptom: Option<Symptom>,
+}
+
+impl<'a> Summary<'a> {
+    /// Creates the summary of a finished run with its timeline.
+    pub fn new(plan: &'a Plan, finished: &'a Finished, timeline: &[Line]) -> Self {
+        Self { plan, finished, incidents: incidents::of(plan, timeline) }
+    }
+
+    /// Formats the first line: the status, the consequence and the faults behind it.
+    pub fn headline(&self, result: &RunResult) -> String {
+        let lead = self.lead(result);
+        let text = match violations::in_order(&self.finished.judgement).first() {
+            Some((report, violation)) => {
+                let what = result.topics.for_violation(violation.law).translate(&violation.what);
+                // The offsets of the replicas follow, and are left to the details.
+                let what = without_state(without_state(&what, "; "), ": committed up to");
+                let faults = self.preceding(violation.at);
+                format!("{}{faults}. {} ({})", lead.clause, self.capitalised(what), report.law.label())
+            }
+            None if lead.covers == [Kind::NoOutage] => {
+                let faults = match &self.incidents[..] {
+                    [] => String::new(),
+                    [only] => format!(", although {}", only.text()),
+                    all => format!(", despite {}", many(all.len() as u64, "fault")),
+                };
+                let loss = if has_no_loss(result) { "nothing was lost, and " } else { "" };
+                format!("{loss}{}{faults}", lead.clause)
+            }
+            None => {
+                let loss = if leads_with_no_loss(result) { "nothing was lost, but " } else { "" };
+                let conjunction = match lead.covers[0] {
+                    Kind::NotRecovered => " after ",
+                    // After a list or a remark, "when" would seem to belong to its last part.
+                    _ if lead.clause.contains(", ") || lead.clause.contains("; ") => ". That was when ",
+                    _ => " when ",
+                };
+                format!("{loss}{}{}", lead.clause, self.blamed(conjunction, self.cause(result).as_ref()))
+            }
+        };
+        let marks = result.scorecard().more.marks;
+        let text = if marks.is_empty() { self.capitalised(&text) } else { marks.before(&text) };
+        format!("{}  {text}.", result.status())
+    }
+
+    /// Formats the headline and the further consequences, none of which needs a rerun.
+    pub fn opening(&self, result: &RunResult) -> String {
+        let mut out = self.headline(result) + "\n";
+        let mut covered = self.lead(result).covers;
+        let mut further = Vec::new();
+        // The headline has the first violation, and may have a missed limit.
+        let failures = result.findings().iter().filter(|finding| fails(finding));
+        let others = failures.skip(covered.iter().any(|kind| is_check(*kind)).into());
+        rows(&mut out, "Failed", others.map(|finding| self.sentence(&finding.text)));
+
+        if !covered.contains(&Kind::WriteOutage)
+            && let Some(writes) = writes(result)
+        {
+            // Slow writes are a headline only if they outlasted the stalls.
+            if !covered.contains(&Kind::SlowWrites) {
+                further.push(writes.clause);
+            }
+            covered.extend(writes.covers);
+        }
+        let outlasts_writes = result.impact.read_outage() > result.impact.write_outage() + READ_MARGIN;
+        for (index, finding) in result.findings().iter().enumerate() {
+            let is_notable = match finding.kind {
+                // It leads the findings if it lasted far longer than any stall.
+                Kind::MetadataStall => index == 0,
+                Kind::ConsumerDelay | Kind::CommitOutage => outlasts_writes,
+                Kind::SplitBrain | Kind::MirrorLag => true,
+                Kind::NoOutage => !covered.contains(&Kind::Availability) && !has(result, Kind::Stopped),
+                Kind::NotRecovered => !result.scorecard().more.marks.has(Mark::NoRecovery),
+                Kind::SlowWrites => !covered.contains(&Kind::WriteOutage),
+                // A warning of an expectation passes.
+                Kind::Expectation => !fails(finding),
+                _ => finding.status != Status::Pass && !fails(finding),
+            };
+            if is_notable && !covered.contains(&finding.kind) {
+                covered.push(finding.kind);
+                further.push(finding.text.clone());
+            }
+        }
+        if further.len() > MAX_FURTHER {
+            let count = further.drain(MAX_FURTHER..).count();
+            further.push(format!("--verbose lists {}", many(count as u64, "more finding")));
+        }
+        if has(result, Kind::Stopped) {
+            further.push("the run stopped at the violation".to_owned());
+        }
+        if has_no_loss(result) && !out.to_lowercase().contains("nothing was lost") {
+            further.insert(0, "nothing was lost".to_owned());
+        }
+        if !further.is_empty() {
+            rows(&mut out, "Impact", [Vec::from_iter(further.iter().map(|text| self.sentence(text))).join(" ")]);
+        }
+        let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
+        rows(&mut out, "Allowed", allowed);
+        out
+    }
+
+    /// Formats the main cause.
+    pub fn why(&self, result: &RunResult) -> String {
+        let mut sentences = Vec::new();
+        let cause = self.cause(result);
+        if let Some(cause) = cause.as_ref().filter(|cause| cause.id != CauseId::KnownDefect || result.bugs.is_empty()) {
+            sentences.push(plain(cause));
+            sentences.extend(aftermath(cause, result).map(str::to_owned));
+        }
+        let needs_mechanism = sentences.is_empty();
+        for bug in BTreeSet::from_iter(&result.bugs) {
+            sentences.push(known_bug(*bug, needs_mechanism));
+        }
+        let mut out = String::new();
+        if !sentences.is_empty() {
+            rows(&mut out, "Why", [sentences.join(" ")]);
+        }
+        out
+    }
+
+    /// Formats the first fix, or the checks of a run that needs none.
+    pub fn closing(&self, result: &RunResult) -> String {
+        let mut out = String::new();
+        if result.status() == Status::Pass {
+            rows(&mut out, "Checks", verdict::checks(&self.finished.judgement));
+        }
+        rows(&mut out, "Fix", verdict::fixes(result, false).into_iter().take(1));
+        out
+    }
+
+    /// Formats the faults that began, and what was not simulated.
+    pub fn faults(&self, result: &RunResult) -> String {
+        let mut out = String::new();
+        for (index, incident) in self.incidents.iter().take(MAX_LISTED).enumerate() {
+            let label = if index == 0 { "faults" } else { "" };
+            let at = (incident.began.max(self.finished.start) - self.finished.start).as_ms() / 1_000;
+            let _ = writeln!(out, "{label:<10} at {at} s, {}", incident.details());
+        }
+        match self.incidents.len() {
+            0 => out.push_str("faults     none\n"),
+            1..=MAX_LISTED => {}
+            all => drop(writeln!(out, "{:<10} and {} more", "", all - MAX_LISTED)),
+        }
+        for gap in &result.not_simulated {
+            let _ = writeln!(out, "limit      not simulated: {gap}");
+        }
+        out
+    }
+
+    fn lead(&self, result: &RunResult) -> Lead {
+        let first = &result.findings()[0];
+        let violation = violations::in_order(&self.finished.judgement).first().map(|(report, _)| report.law);
+        let of_violation = Vec::from_iter(violation.map(|_| Kind::Invariant));
+        if let Some(loss) = result.findings().iter().find(|finding| finding.kind == Kind::LostRecords) {
+            let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
+            let mut lead = Lead {
+                clause: loss.text.clone(),
+                covers: [of_violation, vec![loss.kind]].concat(),
+                symptom: Some(symptom),
+            };
+            if let (Kind::Limit, Some(limit)) = (first.kind, result.gates().limits.max_lost)
+                && result.impact.lost_records() > limit
+            {
+                lead.clause += &format!(" (limit: --max-lost {limit})");
+                lead.covers.push(Kind::Limit);
+            }
+            return lead;
+        }
+        if let Some(invariant) = violation {
+            let clause = consequence(Family::of(invariant)).to_owned();
+            return Lead { clause, covers: of_violation, symptom: Some(Symptom::Violation) };
+        }
+
+        // An outage of the control plane matters to a passing run only through its clients.
+        let is_about_writes = matches!(
+            first.kind,
+            Kind::WriteOutage | Kind::Availability | Kind::FailedSends | Kind::BlockedSends | Kind::NoController
+        ) || matches!(first.kind, Kind::MetadataStall | Kind::ConsumerDelay)
+            && first.status == Status::Pass
+            || first.kind == Kind::SlowWrites && result.impact.failed_sends() > 0;
+        if is_about_writes && let Some(writes) = writes(result) {
+            return writes;
+        }
+        let symptom = match &self.finished.outcome.violation {
+            Some(missed) if fails(first) => failure::symptom(&missed.law, &self.plan.scenario, result),
+            _ => causes::symptom(first, &result.impact, result.findings()),
+        };
+        // Sends fail because of a stall, whose cause leads to the fault.
+        let is_of_stall = symptom == Some(Symptom::FailedSends) && result.impact.worst_stall().is_some();
+        let symptom = if is_of_stall { Some(Symptom::WriteOutage) } else { symptom };
+        Lead { clause: first.text.clone(), covers: vec![first.kind], symptom }
+    }
+
+    /// Returns the cause of the headline.
+    fn cause(&self, result: &RunResult) -> Option<Cause> {
+        let lead = self.lead(result);
+        if lead.symptom == Some(Symptom::LostRecords) {
+            return failure::cause("--max-lost", &self.plan.scenario, result);
+        }
+        if lead.covers == [Kind::NoOutage] || is_premise(lead.covers[0]) {
+            return None;
+        }
+        let mut all = result.causes.iter().chain(&result.minor_causes);
+        all.find(|cause| Some(cause.explains) == lead.symptom).or(result.causes.first()).cloned()
+    }
+
+    /// Returns a clause on the incidents that a cause blames, after a conjunction; empty if it blames none.
+    fn blamed(&self, conjunction: &str, cause: Option<&Cause>) -> String {
+        let Some(parts) = cause.map(|cause| released::parts(&cause.text)) else { return String::new() };
+        let with = |faults: &[FaultId]| {
+            Vec::from_iter(self.incidents.iter().filter(|incident| incident.ids.iter().any(|id| faults.contains(id))))
+        };
+        let main = with(&parts.faults);
+        let others = with(&[parts.faults, parts.other_faults].concat()).len() - main.len();
+        joined(conjunction, main, others)
+    }
+
+    /// Returns a clause on the incidents before a moment, which names the active ones. Only reruns could tell which of
+    /// them were necessary.
+    fn preceding(&self, at: Instant) -> String {
+        let begun = Vec::from_iter(self.incidents.iter().filter(|incident| incident.began <= at));
+        let (active, ended): (Vec<&Incident>, Vec<_>) = begun.iter().partition(|incident| incident.ended() >= at);
+        if begun.len() <= MAX_BLAMED {
+            joined(" after ", begun, 0)
+        } else if active.is_empty() {
+            format!(" after {}", many(begun.len() as u64, "fault"))
+        } else {
+            joined(" after ", active, ended.len())
+        }
+    }
+
+    fn sentence(&self, clause: &str) -> String {
+        format!("{}.", self.capitalised(clause))
+    }
+
+    /// Capitalises the first word, unless it is a name.
+    fn capitalised(&self, text: &str) -> String {
+        let word = text.split([' ', ':', ',']).next().unwrap_or_default();
+        let is_name = self.plan.scenario.deployment().named(word).is_some();
+        let mut text = text.to_owned();
+        if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase()) && !is_name {
+            text[..1].make_ascii_uppercase();
+        }
+        text
+    }
+}
+
+fn fails(finding: &Finding) -> bool {
+    // An allowed bug lowers the status of such a finding.
+    finding.status != Status::Pass && is_check(finding.kind)
+}
+
+fn is_check(kind: Kind) -> bool {
+    Finding::new(kind, "").status == Status::Fail
+}
+
+fn has(result: &RunResult, kind: Kind) -> bool {
+    result.findings().iter().any(|finding| finding.kind == kind)
+}
+
+/// Returns whether the run shows that no record, offset or metadata was lost or skipped.
+fn has_no_loss(result: &RunResult) -> bool {
+    let losses = [Kind::SkippedRecords, Kind::LostMetadata, Kind::LostOffsets, Kind::BrokenTransactions];
+    has(result, Kind::NoLoss) && !losses.into_iter().any(|kind| has(result, kind))
+}
+
+/// Returns whether a finding says that the run tested less than it should. No fault causes that.
+fn is_premise(kind: Kind) -> bool {
+    matches!(kind, Kind::UntestedFaults | Kind::MissedFaults | Kind::NoClients | Kind::RejectedConnections)
+}
+
+/// A failure or a lasting outage matters more than the absence of loss.
+fn leads_with_no_loss(result: &RunResult) -> bool {
+    let first = &result.findings()[0];
+    has_no_loss(result) && !fails(first) && !is_premise(first.kind) && result.scorecard().more.marks.is_empty()
+}
+
+/// Describes the longest stall of the writes, and the failed sends.
+fn writes(result: &RunResult) -> Option<Lead> {
+    let impact = &result.impact;
+    let worst = impact.worst_stall()?;
+    // The other partitions often stall briefly while the leaders move.
+    let alike = impact.write_stalls.iter().filter(|stall| {
+        stall.duration() * 2 >= worst.duration() && stall.from <= worst.until && stall.until >= worst.from
+    });
+    let partitions = BTreeSet::from_iter(alike.map(|stall| stall.partition));
+    let all = impact.partitions.iter().copied().max().unwrap_or(0);
+    let subject = match partitions.len() {
+        count if count >= all || impact.partitions.len() > 1 => "writes".to_owned(),
+        1 => format!("writes to {}", result.topics.partition(worst.partition)),
+        count => format!("writes to {} of {}", grouped(count as u64), many(all as u64, "partition")),
+    };
+    let mut clause = match !worst.resumed && result.scorecard().more.marks.has(Mark::NoRecovery) {
+        true => format!("{subject} never resumed"),
+        false => format!("{subject} stalled for up to {}", outage(worst.duration())),
+    };
+    if impact.failed_sends() > 0 {
+        clause += &format!(" and {} failed", many(impact.failed_sends(), "send"));
+    }
+    let covers = vec![Kind::WriteOutage, Kind::FailedSends, Kind::BlockedSends];
+    Some(Lead { clause, covers, symptom: Some(Symptom::WriteOutage) })
+}
+
+/// Returns what the violation of an invariant means for the cluster's users.
+fn consequence(family: Family) -> &'static str {
+    match family {
+        Family::Clients => "a guarantee to clients was broken",
+        Family::Idempotence => "the guarantee of idempotence was broken",
+        Family::Replicas => "records were at risk",
+        Family::Controller | Family::ZooKeeper | Family::Quorum => "the cluster's metadata was at risk",
+        Family::Groups => "a guarantee of consumer groups was broken",
+        Family::Transactions => "a guarantee of transactions was broken",
+        Family::Mirrors => "a failover to the mirror was at risk",
+        Family::Operations => "an operator's change went wrong",
+        Family::Recovery => "the cluster did not recover",
+    }
+}
+
+/// Names the first incidents after a conjunction, and counts the rest together with `others`.
+fn joined(conjunction: &str, mut incidents: Vec<&Incident>, others: usize) -> String {
+    let others = (incidents.split_off(incidents.len().min(MAX_BLAMED)).len() + others) as u64;
+    let rest = if others == 0 { String::new() } else { format!(", with {}", many(others, "more fault")) };
+    match incidents[..] {
+        [] => String::new(),
+        [first, second] if first.clause == second.clause => format!("{conjunction}{} twice{rest}", first.clause),
+        [first, second] => format!("{conjunction}{} and {}{rest}", first.clause, second.clause),
+        [first, ..] => format!("{conjunction}{}{rest}", first.text()),
+    }
+}
+
+/// Returns a cause without its faults, which the headline names, and with only as much of its path as it needs.
+fn plain(cause: &Cause) -> String {
+    let parts = released::parts(&cause.text);
+    let path = match cause.id {
+        // The condition names who waited for whom.
+        CauseId::NoQuorum
+        | CauseId::MinoritySide
+        | CauseId::Failover
+        | CauseId::IsrShrink
+        | CauseId::StaleLeader
+        | CauseId::LeaderUnreachable
+        | CauseId::ControllerUnreachable
+        | CauseId::ClientIsolated
+            if cause.explains == Symptom::WriteOutage =>
+        {
+            String::new()
+        }
+        // The condition is about one partition.
+        CauseId::MinIsr | CauseId::NoReplica | CauseId::NoIsrCandidate => released::without_client(parts.path, true),
+        _ => released::without_client(parts.path, false),
+    };
+    format!("{path} {}", parts.condition).trim().to_owned()
+}
+
+/// Explains why the longest stall outlasted its main cause.
+fn aftermath(cause: &Cause, result: &RunResult) -> Option<&'static str> {
+    let stall = result.impact.worst_stall().filter(|_| cause.explains == Symptom::WriteOutage)?;
+    if !matches!(cause.id, CauseId::Failover | CauseId::IsrShrink) {
+        return None;
+    }
+    stall.causes.iter().find_map(|later| match later {
+        CauseId::StaleLeader => Some("Producers then still waited for the former leader."),
+        CauseId::Reconnect => Some("Reconnecting prolonged the stall."),
+        _ => None,
+    })
+}
+
+/// Names a known bug, and describes it if nothing else does.
+fn known_bug(bug: Defect, needs_mechanism: bool) -> String {
+    if !needs_mechanism {
+        return format!("Reruns show the known bug {bug} ({}).", bug.ticket());
+    }
+    let description = defect::description(bug);
+    let starts_with_tickets = |(head, _): &(&str, &str)| head.starts_with("No ticket") || head.contains(bug.ticket());
+    let text = description.split_once(": ").filter(starts_with_tickets).map_or(&*description, |(_, text)| text);
+    let start: String = text.split_inclusive(". ").take(2).collect();
+    let ticket = if bug.ticket().contains('-') { format!(" ({})", bug.ticket()) } else { String::new() };
+    format!("Known bug {bug}{ticket}: {}", start.trim_end())
+}

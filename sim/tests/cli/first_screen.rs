@@ -1,0 +1,58 @@
+//! The first block of `sim run`.
+
+use super::LIGHT;
+use crate::common::{assert_exit, sim, test_dir};
+
+/// Returns the output of a run of a tenth of a second.
+fn run(words: &str, faults: &[&str], status: i32) -> String {
+    let mut args = Vec::from_iter(["run", "--duration", "90s"].into_iter().chain(LIGHT.split(' ')));
+    args.extend(words.split_whitespace());
+    args.extend(faults.iter().flat_map(|fault| ["--fault", fault]));
+    assert_exit(&sim(test_dir().path(), &args), status)
+}
+
+#[test]
+fn faults_are_named_by_what_they_did() {
+    for (fault, clause) in [
+        ("pause broker3 for 20s", "broker3 was paused for 20 s"),
+        ("kill broker1 broker2 for 20s", "broker1 and broker2 were killed for 20 s"),
+        ("host-crash kafka4.fra for 20s", "broker4 lost power for 20 s"),
+        ("link-down kafka4.fra for 20s", "broker4 was isolated for 20 s"),
+        ("cut london frankfurt for 20s", "london was cut off from frankfurt for 20 s"),
+        (
+            "delay london frankfurt 200ms for 20s",
+            "the link between london and frankfurt was slow for 20 s (delay +200ms)",
+        ),
+    ] {
+        let report = run("", &[fault], 0);
+        assert!(report.contains(&format!("\nfaults     at 10 s, {clause}\n")), "{report}");
+    }
+}
+
+#[test]
+fn a_passing_run_states_the_consequence_the_fault_and_one_cause() {
+    let report = run("--seed 1", &["kill broker2 for 60s"], 0);
+    let block = Vec::from_iter(report.lines().take_while(|line| !line.is_empty()));
+    assert!(block[0].starts_with("PASS  Nothing was lost, but writes stalled for up to "), "{report}");
+    assert!(block[0].ends_with(" when broker2 was killed."), "{report}");
+    assert!(block[1].starts_with("  Why ") && block[1].contains("zookeeper.session.timeout.ms"), "{report}");
+    assert!(block.len() == 3 && report.lines().count() <= 30 && !report.contains(" f0 "), "{report}");
+}
+
+#[test]
+fn a_run_that_stopped_or_lost_records_never_says_that_nothing_was_lost() {
+    for scenario in ["no-min-isr", "acks-1-loss"] {
+        let report = assert_exit(&sim(test_dir().path(), &["run", scenario, "--topics", "1"]), 1);
+        assert!(!report.to_lowercase().contains("nothing was lost"), "{report}");
+    }
+}
+
+#[test]
+fn every_missed_gate_is_in_the_first_block() {
+    let report =
+        run("--max-outage 1s --min-availability 99.9% --deny failed-sends", &["cut london frankfurt for 60s"], 1);
+    let (block, _) = report.split_once("\n\n").unwrap();
+    for limit in ["--max-outage 1s", "--min-availability 99.9%", "failed-sends"] {
+        assert_eq!(block.matches(limit).count(), 1, "{report}");
+    }
+}
