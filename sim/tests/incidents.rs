@@ -126,7 +126,7 @@ fn a_report_has_the_page_caches_limit_compaction_and_checkpoints() {
 fn a_fault_shorter_than_every_timeout_is_blamed_on_none() {
     let report = run("run --seed 4111 --topics 1 --partitions 4 --rate 10 -v", 0);
     assert_contains(first(&report, "Cause "), &["cut london <-> frankfurt"]);
-    for false_cause in ["a new leader", "quorum needs", "fewer than min.insync.replicas"] {
+    for false_cause in ["a new leader", "had a majority", "fewer than min.insync.replicas"] {
         assert!(!report.contains(false_cause), "{report}");
     }
 

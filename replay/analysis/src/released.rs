@@ -154,22 +154,23 @@ pub fn parts(text: &str) -> CauseParts<'_> {
     CauseParts { condition: condition.join(" "), ..parts }
 }
 
-/// Returns a path without the client that it starts with, and without the partition unless it `keeps_partition`.
-pub fn without_client(path: &str, keeps_partition: bool) -> String {
-    let ends = if keeps_partition { [" to ", " from "] } else { [" waited for ", " stalled."] };
-    match path.split_once(" of ").zip(ends.iter().filter_map(|end| path.find(end)).min()) {
-        Some(((requests, _), at)) => format!("{requests}{}", &path[at..]),
-        None => path.to_owned(),
-    }
+/// Returns a path without its client, and with only its last hop: `Writes waited for follower broker2.` The partition
+/// stays if it `keeps_partition`.
+pub fn shortened(path: &str, keeps_partition: bool) -> String {
+    let Some((requests, rest)) = path.split_once(" of ") else { return path.to_owned() };
+    let Some(wait) = rest.find(" waited for ").or_else(|| rest.find(" stalled.")) else { return path.to_owned() };
+    let partition = [" to ", " from "].iter().filter_map(|word| rest[..wait].find(word)).min();
+    let partition = partition.filter(|_| keeps_partition).map_or("", |at| &rest[at..wait]);
+    format!("{requests}{partition}{}", &rest[rest.rfind(" waited for ").unwrap_or(wait)..])
 }
 
 #[test]
 fn a_cause_splits_into_its_path_its_condition_and_its_faults() {
-    let text = "Writes of p1 to a-0 waited for leader b1. b1 was paused. It stayed so. The faults were f2 \"x. f7\", \
+    let text = "Writes of p1 to a-0 waited for leader b2, which waited for leader b1. b1 was paused. It stayed so. The faults were f2 \"x. f7\", \
                 f10 \"y\" and 1 other. Part of the stall was due to f0 \"z\".";
     let CauseParts { path, condition, faults, other_faults } = parts(text);
-    assert_eq!(without_client(path, false), "Writes waited for leader b1.");
-    assert_eq!(without_client(path, true), "Writes to a-0 waited for leader b1.");
+    assert_eq!(shortened(path, false), "Writes waited for leader b1.");
+    assert_eq!(shortened(path, true), "Writes to a-0 waited for leader b1.");
     assert_eq!(condition, "b1 was paused. It stayed so.");
     assert_eq!((faults, other_faults), (vec![FaultId(2), FaultId(10)], vec![FaultId(0)]));
     assert_eq!(parts("Cause unknown."), CauseParts { condition: "Cause unknown.".to_owned(), ..CauseParts::default() });

@@ -371,8 +371,7 @@ impl Reason {
             }
             Self::NoQuorum { is_site_failure: true, .. } => {
                 format!(
-                    "Spread the {} over three sites; a witness site suffices.{}",
-                    voter_name(state),
+                    "Spread the voters over three sites; a witness suffices.{}",
                     min_isr_after_site_loss(state).unwrap_or_default()
                 )
             }
@@ -453,7 +452,7 @@ fn no_quorum(voters: &[ProcessId], votes: usize, lost: usize, state: &State) -> 
         }
         false => format!("No side had a majority of the {what} ({sites})"),
     };
-    format!("{fact}, so no leader or ISR could change.")
+    format!("{fact}, so nothing could fail over.")
 }
 
 /// Number of voters in each site that has any.

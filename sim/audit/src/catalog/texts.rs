@@ -45,8 +45,8 @@ pub(super) const CLUSTER: &[(&str, Severity, &str)] = &[
     (
         "weak-acks",
         Error,
-        "A producer has `acks=0` or `acks=1`, so a leader's failure loses records. It is a warning if `--max- \
-         lost` allows some.",
+        "A producer has `acks=0` or `acks=1`, so a leader's failure loses records. It is a warning if \
+         `--max-lost` allows some.",
     ),
     ("bootstrap-servers", Warning, "A loss takes all bootstrap servers of a client, which then cannot restart."),
     (

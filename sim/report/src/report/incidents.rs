@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
+use faultline_analysis::impact::STALL;
 use faultline_analysis::timeline::about;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::Event;
@@ -96,11 +97,17 @@ fn verb(fault: &Fault) -> Option<[&'static str; 2]> {
 impl Incident {
     /// Returns the clause with the duration, unless the fault is a single event such as a crash.
     pub(super) fn text(&self) -> String {
-        let is_event = matches!(
-            self.timed.fault,
-            Fault::Kill { .. } | Fault::Stop { .. } | Fault::HostCrash { .. } | Fault::LoseDisk { .. }
-        );
-        if is_event { self.clause.clone() } else { self.with_duration() }
+        if self.is_event() { self.clause.clone() } else { self.with_duration() }
+    }
+
+    fn is_event(&self) -> bool {
+        use Fault::{HostCrash, Kill, LoseDisk, Restart, Stop};
+        matches!(self.timed.fault, Kill { .. } | Stop { .. } | Restart { .. } | HostCrash { .. } | LoseDisk { .. })
+    }
+
+    /// Returns whether it was too short to stall a request by itself.
+    pub(super) fn is_brief(&self) -> bool {
+        !self.is_event() && self.timed.duration < STALL
     }
 
     /// Returns the clause with the duration and the netem settings.
@@ -195,6 +202,7 @@ impl Wording<'_> {
             Fault::Cut { .. } | Fault::Partition { .. } | Fault::LinkDown { .. } | Fault::RouteLost { .. } => {
                 match is_mutual {
                     _ if is_isolation => format!("{alone} {} isolated", were(count)),
+                    true if one.len() > other.len() => format!("{second} {} cut off from {first}", were(other.len())),
                     true => format!("{first} {} cut off from {second}", were(one.len())),
                     false => format!("{first} could not send to {second}"),
                 }

@@ -123,7 +123,14 @@ impl<'a> Summary<'a> {
             };
             if is_notable && !covered.contains(&finding.kind) {
                 covered.push(finding.kind);
-                further.push(finding.text.clone());
+                let is_fenced = finding.kind == Kind::SplitBrain && result.impact.stale_controller_fenced == Some(true);
+                further.push(match is_fenced {
+                    true => format!(
+                        "split brain for {}; the stale controller was fenced",
+                        outage(result.impact.split_brain)
+                    ),
+                    false => finding.text.clone(),
+                });
             }
         }
         if further.len() > MAX_FURTHER {
@@ -169,7 +176,19 @@ impl<'a> Summary<'a> {
         if result.status() == Status::Pass {
             rows(&mut out, "Checks", verdict::checks(&self.finished.judgement));
         }
-        rows(&mut out, "Fix", verdict::fixes(result, false).into_iter().take(1));
+        let mut fixes = verdict::fixes(result, false);
+        // Advice for another stall would not fit the cause above it.
+        if let Some(cause) = self.cause(result).filter(|cause| cause.explains != Symptom::Violation) {
+            let is_of_bug = |fix: &String| {
+                result.causes.iter().any(|other| other.id == CauseId::KnownDefect && other.fix.as_ref() == Some(fix))
+            };
+            fixes.retain(|fix| cause.fix.as_ref() == Some(fix) || result.fixes.contains(fix) || is_of_bug(fix));
+        }
+        let fix = fixes.first().map(|fix| match fix.split_once(" Price: ") {
+            Some((fix, _)) => format!("{fix} See -v for its price."),
+            None => fix.clone(),
+        });
+        rows(&mut out, "Fix", fix);
         out
     }
 
@@ -255,8 +274,13 @@ impl<'a> Summary<'a> {
         let with = |faults: &[FaultId]| {
             Vec::from_iter(self.incidents.iter().filter(|incident| incident.ids.iter().any(|id| faults.contains(id))))
         };
-        let main = with(&parts.faults);
-        let others = with(&[parts.faults, parts.other_faults].concat()).len() - main.len();
+        let mut main = with(&parts.faults);
+        let all = with(&[parts.faults, parts.other_faults].concat());
+        // A fault of less than a second seldom explains a stall by itself.
+        if main.iter().all(|incident| incident.is_brief()) {
+            main.clone_from(&all);
+        }
+        let others = all.len() - main.len();
         joined(conjunction, main, others)
     }
 
@@ -391,8 +415,8 @@ fn plain(cause: &Cause) -> String {
             String::new()
         }
         // The condition is about one partition.
-        CauseId::MinIsr | CauseId::NoReplica | CauseId::NoIsrCandidate => released::without_client(parts.path, true),
-        _ => released::without_client(parts.path, false),
+        CauseId::MinIsr | CauseId::NoReplica | CauseId::NoIsrCandidate => released::shortened(parts.path, true),
+        _ => released::shortened(parts.path, false),
     };
     format!("{path} {}", parts.condition).trim().to_owned()
 }
