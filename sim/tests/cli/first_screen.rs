@@ -1,7 +1,7 @@
 //! The first block of `sim run`.
 
 use super::LIGHT;
-use crate::common::{assert_exit, sim, test_dir};
+use crate::common::{assert_exit, sim, sim_line, test_dir};
 
 /// Returns the output of a run of a tenth of a second.
 fn run(words: &str, faults: &[&str], status: i32) -> String {
@@ -55,4 +55,18 @@ fn every_missed_gate_is_in_the_first_block() {
     for limit in ["--max-outage 1s", "--min-availability 99.9%", "failed-sends"] {
         assert_eq!(block.matches(limit).count(), 1, "{report}");
     }
+}
+
+#[test]
+fn a_loss_that_the_settings_allow_is_not_blamed_on_a_bug() {
+    let report = assert_exit(&sim(test_dir().path(), &["run", "hw-before-truncation"]), 1);
+    assert!(report.contains("Known bug hw-before-truncation") && report.contains("another cause: acks=1"), "{report}");
+}
+
+#[test]
+fn a_session_that_did_not_expire_is_not_the_cause() {
+    // The crash of ZooKeeper's leader renews the paused broker's session.
+    let report = assert_exit(&sim_line(test_dir().path(), "--seed 93008 --topics 2 --rate 40"), 0);
+    assert!(report.contains("when broker1 was paused"), "{report}");
+    assert!(!report.contains("zookeeper.session.timeout.ms"), "{report}");
 }

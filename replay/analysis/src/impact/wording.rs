@@ -481,7 +481,7 @@ pub(super) fn absent(absence: Option<&Absence>, otherwise: &str) -> String {
         Some(Absence::PowerLoss) => "lost power".to_owned(),
         // The broker's earlier session still holds its id.
         Some(Absence::Exited(reason)) if &**reason == "registration failed" => {
-            "had restarted, but could not register".to_owned()
+            "failed, and its old session blocked its restart".to_owned()
         }
         Some(Absence::Exited(reason)) => format!("exited ({reason})"),
         Some(Absence::Paused) => "was paused".to_owned(),

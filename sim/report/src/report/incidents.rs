@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
-use faultline_analysis::impact::STALL;
 use faultline_analysis::timeline::about;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::Event;
@@ -103,11 +102,6 @@ impl Incident {
     fn is_event(&self) -> bool {
         use Fault::{HostCrash, Kill, LoseDisk, Restart, Stop};
         matches!(self.timed.fault, Kill { .. } | Stop { .. } | Restart { .. } | HostCrash { .. } | LoseDisk { .. })
-    }
-
-    /// Returns whether it was too short to stall a request by itself.
-    pub(super) fn is_brief(&self) -> bool {
-        !self.is_event() && self.timed.duration < STALL
     }
 
     /// Returns the clause with the duration and the netem settings.

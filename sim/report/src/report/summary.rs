@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, Symptom, WriteStall};
 use faultline_analysis::released::{self, without_state};
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::{grouped, many};
-use faultline_invariants::Family;
+use faultline_invariants::{Family, Invariant};
 use faultline_run::run::Finished;
 use faultline_types::defect::{self, Defect};
 use faultline_types::id::FaultId;
@@ -20,6 +20,7 @@ use super::marks::Mark;
 use super::verdict::{self, rows};
 use super::{causes, failure, violations};
 use crate::plan::Plan;
+use crate::rerun::allowance::LOSSES_BY_SETTINGS;
 use crate::result::{Finding, Kind, RunResult};
 
 /// Most incidents in a sentence, and in the list of faults. The others are counted.
@@ -27,6 +28,8 @@ const MAX_BLAMED: usize = 2;
 const MAX_LISTED: usize = 8;
 /// Most findings besides the headline.
 const MAX_FURTHER: usize = 3;
+/// Shortest stall of further partitions that a headline mentions. Most stall briefly while leaders move.
+const NOTABLE_STALL: Span = Span::from_secs(5);
 /// Readers always stall while writers do. A longer stall by this much is a finding of its own.
 const READ_MARGIN: Span = Span::from_secs(10);
 
@@ -163,10 +166,17 @@ impl<'a> Summary<'a> {
         for bug in BTreeSet::from_iter(&result.bugs) {
             sentences.push(known_bug(*bug, needs_mechanism));
         }
-        let mut out = String::new();
-        if !sentences.is_empty() {
-            rows(&mut out, "Why", [sentences.join(" ")]);
+        let mut lines = Vec::from_iter((!sentences.is_empty()).then(|| sentences.join(" ")));
+
+        // The violation then does not explain the loss, and no upgrade would prevent it.
+        if self.lead(result).symptom == Some(Symptom::Violation)
+            && let Some(loss) = failure::cause("--max-lost", &self.plan.scenario, result)
+            && LOSSES_BY_SETTINGS.contains(&loss.id)
+        {
+            lines.push(format!("The loss has another cause: {}", plain(&loss)));
         }
+        let mut out = String::new();
+        rows(&mut out, "Why", lines);
         out
     }
 
@@ -231,7 +241,7 @@ impl<'a> Summary<'a> {
             return lead;
         }
         if let Some(invariant) = violation {
-            let clause = consequence(Family::of(invariant)).to_owned();
+            let clause = consequence(invariant).to_owned();
             return Lead { clause, covers: of_violation, symptom: Some(Symptom::Violation) };
         }
 
@@ -274,14 +284,15 @@ impl<'a> Summary<'a> {
         let with = |faults: &[FaultId]| {
             Vec::from_iter(self.incidents.iter().filter(|incident| incident.ids.iter().any(|id| faults.contains(id))))
         };
-        let mut main = with(&parts.faults);
+        let main = with(&parts.faults);
         let all = with(&[parts.faults, parts.other_faults].concat());
-        // A fault of less than a second seldom explains a stall by itself.
-        if main.iter().all(|incident| incident.is_brief()) {
-            main.clone_from(&all);
-        }
-        let others = all.len() - main.len();
-        joined(conjunction, main, others)
+        // The first fault began the stall, and the main one held it up longest.
+        let mut named = all.clone();
+        named.sort_by_key(|incident| incident.began != all[0].began && main.iter().all(|it| it.ids != incident.ids));
+        named.truncate(MAX_BLAMED);
+        named.sort_by_key(|incident| incident.began);
+        let others = all.len() - named.len();
+        joined(conjunction, named, others)
     }
 
     /// Returns a clause on the incidents before a moment, which names the active ones. Only reruns could tell which of
@@ -348,10 +359,8 @@ fn leads_with_no_loss(result: &RunResult) -> bool {
 fn writes(result: &RunResult) -> Option<Lead> {
     let impact = &result.impact;
     let worst = impact.worst_stall()?;
-    // The other partitions often stall briefly while the leaders move.
-    let alike = impact.write_stalls.iter().filter(|stall| {
-        stall.duration() * 2 >= worst.duration() && stall.from <= worst.until && stall.until >= worst.from
-    });
+    let overlaps = |stall: &WriteStall| stall.from <= worst.until && stall.until >= worst.from;
+    let alike = impact.write_stalls.iter().filter(|stall| overlaps(stall) && stall.duration() * 2 >= worst.duration());
     let partitions = BTreeSet::from_iter(alike.map(|stall| stall.partition));
     let all = impact.partitions.iter().copied().max().unwrap_or(0);
     let subject = match partitions.len() {
@@ -363,6 +372,11 @@ fn writes(result: &RunResult) -> Option<Lead> {
         true => format!("{subject} never resumed"),
         false => format!("{subject} stalled for up to {}", outage(worst.duration())),
     };
+    let is_other = |stall: &&WriteStall| overlaps(stall) && !partitions.contains(&stall.partition);
+    let others = impact.write_stalls.iter().filter(is_other).map(WriteStall::duration).max();
+    if let Some(others) = others.filter(|length| *length >= NOTABLE_STALL && subject != "writes") {
+        clause += &format!(" (others for {})", outage(others));
+    }
     if impact.failed_sends() > 0 {
         clause += &format!(" and {} failed", many(impact.failed_sends(), "send"));
     }
@@ -371,8 +385,11 @@ fn writes(result: &RunResult) -> Option<Lead> {
 }
 
 /// Returns what the violation of an invariant means for the cluster's users.
-fn consequence(family: Family) -> &'static str {
-    match family {
+fn consequence(invariant: Invariant) -> &'static str {
+    match Family::of(invariant) {
+        _ if matches!(invariant, Invariant::Produce | Invariant::Consume | Invariant::GroupStable) => {
+            "clients did not recover"
+        }
         Family::Clients => "a guarantee to clients was broken",
         Family::Idempotence => "the guarantee of idempotence was broken",
         Family::Replicas => "records were at risk",
@@ -440,7 +457,9 @@ fn known_bug(bug: Defect, needs_mechanism: bool) -> String {
         return format!("Reruns show the known bug {bug} ({}).", bug.ticket());
     }
     let description = defect::description(bug);
-    let starts_with_tickets = |(head, _): &(&str, &str)| head.starts_with("No ticket") || head.contains(bug.ticket());
+    let starts_with_tickets = |(head, _): &(&str, &str)| {
+        ["No ticket", "KAFKA-", "KIP-", "ZOOKEEPER-"].iter().any(|start| head.starts_with(start))
+    };
     let text = description.split_once(": ").filter(starts_with_tickets).map_or(&*description, |(_, text)| text);
     let start: String = text.split_inclusive(". ").take(2).collect();
     let ticket = if bug.ticket().contains('-') { format!(" ({})", bug.ticket()) } else { String::new() };

@@ -28,7 +28,7 @@ use crate::report::violations::{self, suspects, violated};
 use crate::result::RunResult;
 
 /// The causes of a loss that the settings allow, with or without bugs.
-const LOSSES_BY_SETTINGS: [CauseId; 4] =
+pub(crate) const LOSSES_BY_SETTINGS: [CauseId; 4] =
     [CauseId::AcksZero, CauseId::AcksOne, CauseId::UncleanElection, CauseId::ManualElection];
 
 /// A known bug, as reports and stored results name it.

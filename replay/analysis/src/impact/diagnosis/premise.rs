@@ -56,7 +56,9 @@ impl Premise {
             Self::IsrExit(id, follower) | Self::SessionExit(id, follower) => {
                 state.partitions.get(&id).is_some_and(|partition| {
                     let exits = partition.isr_exits.iter().filter(|(replica, _)| *replica == follower);
-                    let lags_at = sampled.stalled_at + state.replica_lag().max(state.session_timeout() + AFTERWARDS);
+                    // The follower's last fetch precedes the first sample of the stall.
+                    let lag = state.replica_lag().saturating_sub(SAMPLE * 4);
+                    let lags_at = sampled.stalled_at + lag.max(state.session_timeout() + AFTERWARDS);
                     let exits =
                         exits.map(|(_, at)| *at).filter(|at| matches!(self, Self::IsrExit(..)) || *at < lags_at);
                     sampled.ends_with(exits, state.reaction_time())
