@@ -32,6 +32,11 @@ pub fn without_state<'a>(text: &'a str, separator: &str) -> &'a str {
     text.split_once(separator).map_or(text, |(statement, _)| statement)
 }
 
+/// Returns a violation, or a headline with one, without the offsets of the replicas.
+pub fn statement(text: &str) -> &str {
+    without_state(without_state(text, "; committed"), ": committed up to")
+}
+
 /// Returns the name of the cluster or mirror with which a message starts in a run with several clusters.
 pub(crate) fn origin(message: &str) -> Option<&str> {
     message.split_once(": ").map(|(origin, _)| origin)

@@ -257,7 +257,7 @@ pub(super) fn write(files: &[String], sites: usize) -> Result<String, Failure> {
     let _ = write!(
         text,
         "goal:\n  survive: {survive}\n  max_lost: 0\naccept:\n  - id: {KNOWN_BUGS}\n    \
-         reason: Every release has some, and a long campaign finds them.\n"
+         reason: Every release has some, and a long campaign finds them.\ndeny: []  # ids from `sim findings`\n"
     );
     faultline_record::file::write_whole(path, text.as_bytes()).map_err(|error| Failure::Input(error.to_string()))?;
     Ok(format!("Wrote {PROJECT_FILE}. Check the cluster with `{}` and `{}`", command(["audit"]), command(["fuzz"])))

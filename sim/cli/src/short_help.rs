@@ -16,11 +16,11 @@ struct Short {
 const ALL: &[Short] = &[
     Short {
         path: "audit",
-        options: "cluster bootstrap-server kafka-version set survive max-outage check allow deny throughput wan-loss \
-                  migration page verbose",
+        options: "cluster bootstrap-server kafka-version set survive max-outage check allow deny throughput wan \
+                  wan-loss migration page",
         examples: [
             ("Does my cluster survive the loss of a site?", "--cluster conf"),
-            ("How long does a site take to catch up?", "--cluster conf --throughput 50MB/s"),
+            ("How fast does a site or a mirror catch up?", "--cluster conf --throughput 50MB/s --wan 15ms"),
         ],
     },
     Short {
@@ -102,8 +102,8 @@ const ALL: &[Short] = &[
         path: "outcomes",
         options: "variant cut seeds cluster kafka-version set page show jobs",
         examples: [
-            ("How long may the link between my sites be down?", "--cluster conf"),
-            ("Try only one duration", "--cluster conf --cut 40s"),
+            ("How long may the link between my sites be down?", "--cluster conf --variant plain --seeds 2"),
+            ("What does each kind of failure do in 40 s?", "--cluster conf --cut 40s --seeds 2"),
         ],
     },
     Short {

@@ -225,13 +225,12 @@ impl Reason {
                     .map_or_else(|| "request.timeout.ms".to_owned(), libraries::request_timeout)
             ),
             Self::DeposedLeader { client, former, is_fenced } => format!(
-                "{} {} and did not learn that it had lost the leadership. It kept answering as the leader, so {} stayed \
-                 with it, but its followers had left and it could commit nothing.",
+                "{} {} but kept answering as the leader, so {} stayed with it although it could commit nothing.",
                 name(former),
                 match is_fenced {
-                    true if state.is_kraft() => "was cut off from the active controller, was fenced,",
-                    true => "was cut off from ZooKeeper, lost its session,",
-                    false => "got no update from the controller",
+                    true if state.is_kraft() => "was cut off and fenced,",
+                    true => "was cut off and lost its session,",
+                    false => "had been replaced,",
                 },
                 name(client)
             ),

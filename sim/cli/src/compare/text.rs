@@ -2,17 +2,23 @@
 
 use std::io::{self, Write};
 
-use faultline_analysis::timeline::many;
+use faultline_analysis::timeline::{about, many};
 use faultline_campaigns::compare::MIN_SEEDS;
+use faultline_report::report::answer::Status;
+use faultline_types::time::Span;
 
-use super::results::{self, Comparison, SUMMARY};
+use super::results::{self, Comparison, Outcome, SUMMARY};
 
 /// Maximum width of a value in the table of settings. A setting with a longer value is printed on one line per variant.
 const MAX_VALUE_WIDTH: usize = 40;
 
-/// Writes what was run, the settings that differ, the results with their causes, and the differences.
+/// Writes the main result of each variant, what was run, the settings that differ, the results with their causes, and the differences.
 pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
     let outcomes = &comparison.outcomes;
+    if comparison.has_cluster() {
+        outcomes.iter().try_for_each(|outcome| writeln!(out, "{}", sentence(outcome)))?;
+        writeln!(out)?;
+    }
     let is_one_cluster = outcomes.iter().all(|it| it.variant.about == outcomes[0].variant.about);
     let (subject, units) = match comparison.has_cluster() {
         true => ("cluster", "; lost, failed, duplicated and skipped count records"),
@@ -58,6 +64,18 @@ pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result
         writeln!(out, "\nThe differences may be chance: confidence intervals need at least {MIN_SEEDS} seeds.")?;
     }
     Ok(())
+}
+
+fn sentence(Outcome { variant, tally, .. }: &Outcome) -> String {
+    let total: u64 = tally.0.iter().map(|(_, run)| run.write_outage_ns.as_ns()).sum();
+    let [mean, worst] = [Span::from_ns(total / tally.runs().max(1)), tally.max(|run| run.write_outage_ns)].map(about);
+    let loss = match tally.max(|run| run.lost_records) {
+        // A run that stops at a violation has no final read.
+        0 if tally.status() == Some(Status::Fail) => "a run failed".to_owned(),
+        0 => "no record was lost".to_owned(),
+        lost => format!("a run lost {}", many(lost, "record")),
+    };
+    format!("With {}, writes stalled for {mean} on average and {worst} at worst, and {loss}.", variant.name)
 }
 
 fn settings(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {

@@ -1,5 +1,6 @@
 //! The results of `sim outcomes`, in the form that the text and HTML reports share.
 
+use faultline_analysis::released::statement;
 use faultline_analysis::timeline::many;
 use faultline_report::report::answer::Status;
 use faultline_report::report::marks::Marks;
@@ -104,7 +105,7 @@ impl Table {
         let marks = Marks::counted(&marks, "cell");
         let mut lines = vec![
             format!("{}  {cells}: {pass} passed, {degraded} degraded, {fail} failed{marks}", worst.worst.status),
-            format!("Worst cell ({}): {}", worst.name(), worst.worst.headline),
+            format!("Worst cell ({}): {}", worst.name(), statement(&worst.worst.headline)),
             self.failed_sends(),
             format!("Each cell ran {} with a light load: {}.", many(self.seeds, "seed"), self.load),
         ];

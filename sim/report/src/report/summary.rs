@@ -13,7 +13,7 @@ use faultline_types::defect::{self, Defect};
 use faultline_types::id::FaultId;
 use faultline_types::time::{Instant, Span};
 
-use super::answer::Status;
+use super::answer::{MAX_PASSING_OUTAGE, Status};
 use super::effects::outage;
 use super::incidents::{self, Incident};
 use super::marks::Mark;
@@ -62,13 +62,14 @@ impl<'a> Summary<'a> {
             Some((report, violation)) => {
                 let what = result.topics.for_violation(violation.law).translate(&violation.what);
                 // The offsets of the replicas follow, and are left to the details.
-                let what = without_state(without_state(&what, "; "), ": committed up to");
+                let what = released::statement(without_state(&what, "; "));
                 let faults = self.preceding(violation.at);
                 format!("{}{faults}. {} ({})", lead.clause, self.capitalised(what), report.law.label())
             }
             None if lead.covers == [Kind::NoOutage] => {
                 let faults = match &self.incidents[..] {
-                    [] => String::new(),
+                    [] if result.impact.steps.is_empty() => String::new(),
+                    [] => format!(", during {}", many(result.impact.steps.len() as u64, "operator step")),
                     [only] => format!(", although {}", only.text()),
                     all => format!(", despite {}", many(all.len() as u64, "fault")),
                 };
@@ -140,6 +141,10 @@ impl<'a> Summary<'a> {
             let count = further.drain(MAX_FURTHER..).count();
             further.push(format!("--verbose lists {}", many(count as u64, "more finding")));
         }
+        let without_control = result.impact.no_controller.max(result.impact.longest_metadata_stall());
+        if result.status() == Status::Pass && without_control > result.impact.write_outage() + MAX_PASSING_OUTAGE {
+            further.push(format!("no partition could have failed over for {}", outage(without_control)));
+        }
         if has(result, Kind::Stopped) {
             further.push("the run stopped at the violation".to_owned());
         }
@@ -194,10 +199,7 @@ impl<'a> Summary<'a> {
             };
             fixes.retain(|fix| cause.fix.as_ref() == Some(fix) || result.fixes.contains(fix) || is_of_bug(fix));
         }
-        let fix = fixes.first().map(|fix| match fix.split_once(" Price: ") {
-            Some((fix, _)) => format!("{fix} See -v for its price."),
-            None => fix.clone(),
-        });
+        let fix = fixes.first().map(|fix| if result.fixes.contains(fix) { brief(fix) } else { fix.clone() });
         rows(&mut out, "Fix", fix);
         out
     }
@@ -211,8 +213,8 @@ impl<'a> Summary<'a> {
             let _ = writeln!(out, "{label:<10} at {at} s, {}", incident.details());
         }
         match self.incidents.len() {
-            0 => out.push_str("faults     none\n"),
-            1..=MAX_LISTED => {}
+            0 if result.impact.steps.is_empty() => out.push_str("faults     none\n"),
+            0..=MAX_LISTED => {}
             all => drop(writeln!(out, "{:<10} and {} more", "", all - MAX_LISTED)),
         }
         for gap in &result.not_simulated {
@@ -436,6 +438,14 @@ fn plain(cause: &Cause) -> String {
         _ => released::shortened(parts.path, false),
     };
     format!("{path} {}", parts.condition).trim().to_owned()
+}
+
+/// Shortens a tested fix to its instruction and its first gain.
+fn brief(fix: &str) -> String {
+    let (fix, price) = fix.split_once(" Price: ").map_or((fix, ""), |(fix, _)| (fix, ", at a price (-v)"));
+    let Some((instruction, rerun)) = fix.split_once(" Rerun") else { return fix.to_owned() };
+    let gains = rerun.rsplit_once(": ").map_or(rerun, |(_, gains)| gains).trim_end_matches('.');
+    format!("{instruction} Rerun: {}{price}.", without_state(gains, ", "))
 }
 
 /// Explains why the longest stall outlasted its main cause.
