@@ -273,7 +273,7 @@ fn the_first_cause_names_every_fault_of_its_stall() {
 
 #[test]
 fn a_short_wait_of_a_transaction_names_no_timeout() {
-    let report = with_faults("{at: 5s, for: 4s, fault: pause, process: broker2}", "--set transactions=true -v");
+    let report = with_faults("{at: 5s, for: 4s, fault: pause, process: broker2}", "--set transactions=true");
     line_with(&report, &["Cause ", "transaction", "broker2 was paused"]);
     assert!(!report.contains("broker.session.timeout.ms"), "{report}");
 }

@@ -53,7 +53,7 @@ fn commits_wait_for_the_only_replica_of_the_offsets_partition() {
 
 #[test]
 fn a_producer_stays_with_a_fenced_leader_that_keeps_answering() {
-    let phrases = ["cut off from the active controller, was fenced", "stayed with it", "The fault was f0"];
+    let phrases = ["was cut off and fenced", "stayed with it", "The fault was f0"];
     assert_first_cause("fenced-leader-keeps-answering", 1, "controller-unreachable", &phrases);
 }
 
@@ -94,7 +94,7 @@ fn withheld_tasks_are_named_with_their_setting_and_a_tested_fix() {
     sim.current_dir(directory.path()).env_remove("FAULTLINE_FIX_RERUNS");
     let output = sim.args(["run", "mirror-beside-source", "--set", "active.rate=5"]).output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
-    for phrase in ["(scheduled.rebalance.max.delay.ms=300000)", "--set mirror.scheduled.rebalance.max.delay.ms=10000"] {
+    for phrase in ["(scheduled.rebalance.max.delay.ms=300000)", "standby.scheduled.rebalance.max.delay.ms=10000"] {
         assert!(text.contains(phrase), "`{phrase}` is not in {text}");
     }
 }

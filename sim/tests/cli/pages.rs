@@ -9,7 +9,7 @@ fn the_report_of_a_failing_run_exits_with_1_unless_asked_not_to() {
         let output = sim(dir.path(), &[&["report", "hw-truncation", "--seed", "1", "-o", file], flags].concat());
         let printed = assert_exit(&output, status);
         let [verdict, wrote] = printed.lines().collect::<Vec<_>>()[..] else { panic!("two lines: {printed}") };
-        assert!(verdict.starts_with("FAIL  R-CANDIDATE-COMPLETE"), "{verdict}");
+        assert!(verdict.starts_with("FAIL  ") && verdict.contains("(R-CANDIDATE-COMPLETE)"), "{verdict}");
         assert_eq!(wrote, format!("Wrote {file}"));
         assert!(dir.path().join(file).is_file());
     }
