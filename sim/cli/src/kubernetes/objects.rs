@@ -76,7 +76,7 @@ pub(super) struct Pod {
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct PodStatus {
-    pub(super) phase: Phase,
+    phase: Phase,
     /// Reason of a failure outside the containers, such as the kubelet's refusal to admit the pod.
     pub(super) reason: String,
     pub(super) message: String,
@@ -124,6 +124,20 @@ impl Pod {
         self.metadata.annotations.get("batch.kubernetes.io/job-completion-index").map(String::as_str)
     }
 
+    /// Returns the phase of its shard. An injected sidecar keeps the pod running after `sim` has exited.
+    pub(super) fn phase(&self) -> Phase {
+        match self.terminated() {
+            Some(exit) if self.status.phase == Phase::Running && exit.exit_code == 0 => Phase::Succeeded,
+            Some(_) if self.status.phase == Phase::Running => Phase::Failed,
+            _ => self.status.phase,
+        }
+    }
+
+    /// Returns whether only another container keeps it running.
+    pub(super) fn is_held_by_sidecar(&self) -> bool {
+        self.status.phase == Phase::Running && self.terminated().is_some()
+    }
+
     /// Returns the condition that explains why no node takes the pod.
     pub(super) fn unschedulable(&self) -> Option<&Condition> {
         condition(&self.status.conditions, "PodScheduled", "False")
@@ -152,4 +166,20 @@ impl Pod {
 pub(super) struct Event {
     pub(super) reason: String,
     pub(super) message: String,
+}
+
+#[test]
+fn a_shard_ends_with_its_container_although_a_sidecar_keeps_the_pod_running() {
+    use serde_json::json;
+
+    for (state, expected) in [
+        (json!({"running": {}}), Phase::Running),
+        (json!({"terminated": {"exitCode": 0}}), Phase::Succeeded),
+        (json!({"terminated": {"exitCode": 137}}), Phase::Failed),
+    ] {
+        let containers = json!([{"name": "proxy", "state": {"running": {}}}, {"name": "sim", "state": state}]);
+        let status = json!({"phase": "Running", "containerStatuses": containers});
+        let pod: Pod = serde_json::from_value(json!({"status": status})).unwrap();
+        assert_eq!((pod.phase(), pod.is_held_by_sidecar()), (expected, expected != Phase::Running));
+    }
 }

@@ -27,7 +27,7 @@ pub(super) enum Kind {
 impl Problem {
     /// Returns the problem of a pod that runs `image`, if it has one.
     pub(super) fn of(pod: &Pod, image: &str) -> Option<Self> {
-        if pod.status.phase == Phase::Succeeded {
+        if pod.phase() == Phase::Succeeded {
             return None;
         }
         let name = &pod.metadata.name;
@@ -35,7 +35,7 @@ impl Problem {
             (Kind::Disrupted, format!("pod {name} was evicted, so its shard starts again: {}", condition.message))
         } else if let Some(exit) = pod.terminated().filter(|exit| exit.exit_code != 0) {
             exited(name, image, exit)
-        } else if pod.status.phase == Phase::Failed {
+        } else if pod.phase() == Phase::Failed {
             let (reason, message) = (&pod.status.reason, &pod.status.message);
             (Kind::Other(reason.clone()), format!("pod {name} failed: {reason} {message}"))
         } else if let Some(condition) = pod.unschedulable() {

@@ -128,6 +128,16 @@ impl<'a, 'b> Watch<'a, 'b> {
         for problem in pods.iter().filter_map(|pod| Problem::of(pod, self.plan.image)) {
             self.report(problem)?;
         }
+        if let Some(pod) =
+            pods.iter().find(|pod| pod.is_held_by_sidecar()).filter(|_| self.idle.elapsed() > EVENTS_AFTER)
+        {
+            let text = format!(
+                "a sidecar keeps pod {} running after `sim` has exited, so the Job cannot replace it; use a native \
+                 sidecar, turn its injection off, or raise --parallelism to the number of shards",
+                pod.metadata.name
+            );
+            self.report(Problem { kind: Kind::Other("Sidecar".to_owned()), text })?;
+        }
         if job.is_complete() || job.failure().is_some() {
             return self.conclude(job);
         }
@@ -135,7 +145,7 @@ impl<'a, 'b> Watch<'a, 'b> {
             let text = format!("Job {} is suspended; waiting until it is resumed", self.plan.name);
             self.report(Problem { kind: Kind::Other("Suspended".to_owned()), text })?;
         }
-        if job.spec.suspend || pods.iter().any(|pod| pod.status.phase == Phase::Running) {
+        if job.spec.suspend || pods.iter().any(|pod| pod.phase() == Phase::Running) {
             self.idle = Stopwatch::start();
         }
         if self.idle.elapsed() > EVENTS_AFTER {
@@ -149,7 +159,7 @@ impl<'a, 'b> Watch<'a, 'b> {
     }
 
     fn show(&mut self, pods: &[Pod]) {
-        let count = |phase| pods.iter().filter(|pod| pod.status.phase == phase).count();
+        let count = |phase| pods.iter().filter(|pod| pod.phase() == phase).count();
         let shards = self.plan.task.shards;
         let running = count(Phase::Running);
         let pending = count(Phase::Pending);
@@ -162,7 +172,7 @@ impl<'a, 'b> Watch<'a, 'b> {
     /// Reads the logs of the pods that have finished a missing shard.
     fn collect(&mut self, pods: &[Pod]) -> Result<(), End> {
         let mut unreadable = std::mem::take(&mut self.unreadable);
-        for pod in pods.iter().filter(|pod| pod.status.phase == Phase::Succeeded) {
+        for pod in pods.iter().filter(|pod| pod.phase() == Phase::Succeeded) {
             let name = &pod.metadata.name;
             let shard = pod.index().and_then(|index| self.job.shards.shard(index));
             let shard = shard.filter(|shard| self.collector.missing().contains(shard) && !self.read.contains(name));
@@ -222,7 +232,7 @@ impl<'a, 'b> Watch<'a, 'b> {
     /// Reports the warnings of a pod that is stuck without a reason in its status. If no pod is pending, reports those
     /// of the Job, whose pods a quota or an admission policy may reject.
     fn report_events(&mut self, pods: &[Pod]) -> Result<(), End> {
-        let uid = match pods.iter().find(|pod| pod.status.phase == Phase::Pending) {
+        let uid = match pods.iter().find(|pod| pod.phase() == Phase::Pending) {
             Some(pod) if Problem::of(pod, self.plan.image).is_some() => return Ok(()),
             Some(pod) => &pod.metadata.uid,
             None => &self.job.uid,
