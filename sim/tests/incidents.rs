@@ -283,3 +283,9 @@ fn a_loss_with_all_disks_names_each_of_them() {
     let report = with_faults("{at: 10s, for: 30s, fault: lose-disk, process: [broker1, broker2, broker3]}", "");
     assert_contains(first(&report, "Cause "), &["an empty disk", "f0 ", "f1 ", "f2 "]);
 }
+
+#[test]
+fn markers_that_an_unclean_election_revives_are_excused_by_its_loss() {
+    let report = run("run @revived-markers.yaml --seed 950439 --start-up-seed 118804", 0);
+    assert!(report.starts_with("DEGRADED") && report.contains("Transactions lost their guarantees"), "{report}");
+}

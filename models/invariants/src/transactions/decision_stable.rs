@@ -8,7 +8,6 @@ use faultline_types::id::ProducerId;
 use faultline_types::kafka::transaction::{Outcome, TxnRecord, TxnState};
 
 use super::history::Place;
-use super::losses::NEXT;
 use super::{Findings, Scope};
 use crate::check_log::Invariant;
 
@@ -16,20 +15,24 @@ pub(crate) const SOURCE: &str = "own; two-phase commit";
 
 /// The markers that ended records while the committed state of their id was still Ongoing.
 #[derive(Clone, Debug, Default)]
-pub(super) struct DecisionStable(ChunkedMap<ProducerId, (Outcome, Place)>);
+pub(super) struct DecisionStable(ChunkedMap<ProducerId, Marker>);
+
+/// A marker that ends records.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Marker {
+    pub(super) outcome: Outcome,
+    pub(super) place: Place,
+    /// The index of the records' transaction. An unclean election can commit the markers of old ones, which the losses
+    /// of their own time excuse.
+    pub(super) txn: usize,
+}
 
 impl DecisionStable {
     /// Handles a marker that ends records.
-    pub(super) fn on_marker(
-        &mut self,
-        producer: ProducerId,
-        outcome: Outcome,
-        place: Place,
-        findings: &mut Findings<'_, '_>,
-    ) {
+    pub(super) fn on_marker(&mut self, producer: ProducerId, marker: Marker, findings: &mut Findings<'_, '_>) {
         match findings.ledger.state(producer) {
-            Some(record) if record.state == TxnState::Ongoing => _ = self.0.insert(producer, (outcome, place)),
-            Some(record) => compare(record, outcome, place, findings),
+            Some(record) if record.state == TxnState::Ongoing => _ = self.0.insert(producer, marker),
+            Some(record) => compare(record, marker, findings),
             None => {}
         }
     }
@@ -37,29 +40,24 @@ impl DecisionStable {
     /// Handles a committed state.
     pub(super) fn on_state(&mut self, record: &TxnRecord, findings: &mut Findings<'_, '_>) {
         if record.state != TxnState::Ongoing
-            && let Some((outcome, place)) = self.0.remove(&record.producer.id)
+            && let Some(marker) = self.0.remove(&record.producer.id)
         {
-            compare(record, outcome, place, findings);
+            compare(record, marker, findings);
         }
     }
 }
 
-fn compare(record: &TxnRecord, outcome: Outcome, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
+fn compare(record: &TxnRecord, marker: Marker, findings: &mut Findings<'_, '_>) {
+    let Marker { outcome, place: (partition, offset), txn } = marker;
     let TxnState::Prepare(decision) = record.state else { return };
-    findings.check(
-        Invariant::DecisionStable,
-        Scope::Producer(record.producer.id, NEXT),
-        decision == outcome,
-        |views| {
-            let id = &record.id;
-            let name = views.roster.name(partition);
-            let marked = outcome.past_tense();
-            let decided = decision.past_tense();
-            let what = format!(
-                "a transaction of {id} was {marked} in {name} (offset {offset}), but its coordinator {decided} it"
-            );
-            let partitions = crate::format::list(record.partitions.iter());
-            (what, format!("producer epoch {}, partitions [{partitions}]", record.producer.epoch))
-        },
-    );
+    findings.check(Invariant::DecisionStable, Scope::Producer(record.producer.id, txn), decision == outcome, |views| {
+        let id = &record.id;
+        let name = views.roster.name(partition);
+        let marked = outcome.past_tense();
+        let decided = decision.past_tense();
+        let what =
+            format!("a transaction of {id} was {marked} in {name} (offset {offset}), but its coordinator {decided} it");
+        let partitions = crate::format::list(record.partitions.iter());
+        (what, format!("producer epoch {}, partitions [{partitions}]", record.producer.epoch))
+    });
 }

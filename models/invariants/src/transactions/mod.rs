@@ -28,7 +28,7 @@ use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::kafka::transaction::{Outcome, TransactionalId, TxnPart};
 use faultline_types::time::Instant;
 
-use self::decision_stable::DecisionStable;
+use self::decision_stable::{DecisionStable, Marker};
 use self::exactly_once::ExactlyOnce;
 use self::fence::Fence;
 use self::history::{History, Place, Txn};
@@ -310,6 +310,7 @@ impl TxnInvariants {
         if let Some(first) = batches.first().filter(|first| first.content.is_none()) {
             self.ledger.on_ended(place.0, first.base_offset, place.1);
         }
+        let txn = batches.iter().find_map(|batch| self.txn_of(batch)).unwrap_or(NEXT);
         let findings = findings!(self, views, check_log);
         for batch in &batches {
             let txn = batch.values.first().and_then(|value| self.history.index_of(*value));
@@ -325,7 +326,7 @@ impl TxnInvariants {
             }
         }
         if !batches.is_empty() {
-            self.decision_stable.on_marker(producer, outcome, place, findings);
+            self.decision_stable.on_marker(producer, Marker { outcome, place, txn }, findings);
         }
         if let Some(state) = self.ledger.state(producer).filter(|_| views.store.is_live(place.0)) {
             self.losses.repair(state, views.roster.name(place.0), self.history.next_index());

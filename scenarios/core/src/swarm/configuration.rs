@@ -101,12 +101,9 @@ fn generate_in_one_mode(scenario: &mut Scenario, config_number: u64) {
     // Drop the limit on losses: the invariants derive from the generated settings which losses are allowed.
     scenario.expect.permitted_losses = None;
     scenario.expect.steady_state.retain_mut(fits);
-    scenario.expect.at_end.retain_mut(fits);
-    if scenario.cluster.kafka.is_kraft() {
-        // Drop `at_end`, since voters can lose their disks or be removed. The recovery invariants check the same
-        // conditions, and allow for a quorum that cannot elect a leader.
-        scenario.expect.at_end.clear();
-    }
+    // Drop `at_end`, since voters can lose their disks or be removed. The recovery invariants check the same
+    // conditions, and allow for lost metadata and for a quorum that cannot elect a leader.
+    scenario.expect.at_end.clear();
 }
 
 fn place_servers(scenario: &mut Scenario, layout: &Layout) {
@@ -286,7 +283,7 @@ fn warm_up(scenario: &Scenario) -> Span {
 
 /// Returns how long a configuration must stay healthy, at most the scenario's `quiet_hold`. This is long enough for the
 /// last abandoned session to expire (detected at the next tick) and for the consequences to settle.
-fn hold(scenario: &Scenario) -> Span {
+pub fn hold(scenario: &Scenario) -> Span {
     let others = scenario.workload.sessions.iter().map(|group| group.config.session_timeout);
     let longest = others.chain(scenario.cluster.kafka.session_timeout()).max().unwrap_or(Span::ZERO);
     let tick = Span::from_ms(scenario.cluster.zookeeper.config.tick_time.into());
