@@ -266,7 +266,7 @@ fn a_min_isr_that_the_lost_quorum_hides_is_advice_and_no_cause() {
     let (text, summary) = run(&cut);
     summary.has_cause("no-quorum");
     text.head().line(&["Cause", "majority", "london 2, frankfurt 2"]);
-    text.head().line(&["a witness", "min.insync.replicas=3 stops writes without a site"]);
+    text.head().line(&["a witness", "min.insync.replicas=3 stops writes if a site fails"]);
     text.head().lacks("fewer than min.insync.replicas");
     let (text, summary) = run(&format!("{cut} --set min.insync.replicas=2"));
     summary.within("write_outage_ns", 40..=70);

@@ -70,3 +70,16 @@ fn a_session_that_did_not_expire_is_not_the_cause() {
     assert!(report.contains("when broker1 was paused"), "{report}");
     assert!(!report.contains("zookeeper.session.timeout.ms"), "{report}");
 }
+
+#[test]
+fn harmless_faults_are_named_too() {
+    let report = run("", &["cut london frankfurt for 100ms", "pause broker3 for 100ms"], 0);
+    let faults = "although london was cut off from frankfurt for 100 ms and broker3 was paused for 100 ms.";
+    assert!(report.lines().next().unwrap().ends_with(faults), "{report}");
+}
+
+#[test]
+fn a_cause_about_one_producer_does_not_hide_the_others_or_a_lost_quorum() {
+    let report = assert_exit(&sim_line(test_dir().path(), "--seed 97105 --topics 2 --rate 20"), 0);
+    assert!(report.contains("Other producers stalled too. The voters also lost their quorum"), "{report}");
+}

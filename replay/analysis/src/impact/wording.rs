@@ -423,7 +423,7 @@ fn min_isr_after_site_loss(state: &State) -> Option<String> {
         let required = state.min_isr(id).value;
         (1..required)
             .contains(&left)
-            .then(|| format!(" Also, min.insync.replicas={required} stops writes without a site."))
+            .then(|| format!(" Also, min.insync.replicas={required} stops writes if a site fails."))
     })
 }
 

@@ -71,7 +71,9 @@ impl<'a> Summary<'a> {
                     [] if result.impact.steps.is_empty() => String::new(),
                     [] => format!(", during {}", many(result.impact.steps.len() as u64, "operator step")),
                     [only] => format!(", although {}", only.text()),
-                    all => format!(", despite {}", many(all.len() as u64, "fault")),
+                    [first, second, rest @ ..] => {
+                        format!(", although {} and {}{}", first.text(), second.text(), more_faults(rest.len()))
+                    }
                 };
                 let loss = if has_no_loss(result) { "nothing was lost, and " } else { "" };
                 format!("{loss}{}{faults}", lead.clause)
@@ -165,6 +167,9 @@ impl<'a> Summary<'a> {
         let cause = self.cause(result);
         if let Some(cause) = cause.as_ref().filter(|cause| cause.id != CauseId::KnownDefect || result.bugs.is_empty()) {
             sentences.push(plain(cause));
+            if self.names_one_of_several_producers(cause, result) {
+                sentences.push("Other producers stalled too.".to_owned());
+            }
             sentences.extend(aftermath(cause, result).map(str::to_owned));
         }
         let needs_mechanism = sentences.is_empty();
@@ -280,6 +285,16 @@ impl<'a> Summary<'a> {
         all.find(|cause| Some(cause.explains) == lead.symptom).or(result.causes.first()).cloned()
     }
 
+    /// Returns whether a cause is about one producer, although another stalled for about as long.
+    fn names_one_of_several_producers(&self, cause: &Cause, result: &RunResult) -> bool {
+        let Some(worst) = result.impact.worst_stall().filter(|_| cause.explains == Symptom::WriteOutage) else {
+            return false;
+        };
+        let is_named = plain(cause).contains(self.plan.scenario.deployment().name(worst.producer));
+        let mut others = result.impact.write_stalls.iter().filter(|stall| stall.producer != worst.producer);
+        is_named && others.any(|stall| overlap(stall, worst) && stall.duration() * 2 >= worst.duration())
+    }
+
     /// Returns a clause on the incidents that a cause blames, after a conjunction; empty if it blames none.
     fn blamed(&self, conjunction: &str, cause: Option<&Cause>) -> String {
         let Some(parts) = cause.map(|cause| released::parts(&cause.text)) else { return String::new() };
@@ -357,11 +372,15 @@ fn leads_with_no_loss(result: &RunResult) -> bool {
     has_no_loss(result) && !fails(first) && !is_premise(first.kind) && result.scorecard().more.marks.is_empty()
 }
 
+fn overlap(one: &WriteStall, other: &WriteStall) -> bool {
+    one.from <= other.until && one.until >= other.from
+}
+
 /// Describes the longest stall of the writes, and the failed sends.
 fn writes(result: &RunResult) -> Option<Lead> {
     let impact = &result.impact;
     let worst = impact.worst_stall()?;
-    let overlaps = |stall: &WriteStall| stall.from <= worst.until && stall.until >= worst.from;
+    let overlaps = |stall: &WriteStall| overlap(stall, worst);
     let alike = impact.write_stalls.iter().filter(|stall| overlaps(stall) && stall.duration() * 2 >= worst.duration());
     let partitions = BTreeSet::from_iter(alike.map(|stall| stall.partition));
     let all = impact.partitions.iter().copied().max().unwrap_or(0);
@@ -406,14 +425,20 @@ fn consequence(invariant: Invariant) -> &'static str {
 
 /// Names the first incidents after a conjunction, and counts the rest together with `others`.
 fn joined(conjunction: &str, mut incidents: Vec<&Incident>, others: usize) -> String {
-    let others = (incidents.split_off(incidents.len().min(MAX_BLAMED)).len() + others) as u64;
-    let rest = if others == 0 { String::new() } else { format!(", with {}", many(others, "more fault")) };
+    let rest = more_faults(incidents.split_off(incidents.len().min(MAX_BLAMED)).len() + others);
     match incidents[..] {
         [] => String::new(),
-        [first, second] if first.clause == second.clause => format!("{conjunction}{} twice{rest}", first.clause),
+        [first, second] if first.clause == second.clause => {
+            let count = if first.ended() < second.began { " twice" } else { "" };
+            format!("{conjunction}{}{count}{rest}", first.clause)
+        }
         [first, second] => format!("{conjunction}{} and {}{rest}", first.clause, second.clause),
         [first, ..] => format!("{conjunction}{}{rest}", first.text()),
     }
+}
+
+fn more_faults(count: usize) -> String {
+    if count == 0 { String::new() } else { format!(", with {}", many(count as u64, "more fault")) }
 }
 
 /// Returns a cause without its faults, which the headline names, and with only as much of its path as it needs.
@@ -448,9 +473,16 @@ fn brief(fix: &str) -> String {
     format!("{instruction} Rerun: {}{price}.", without_state(gains, ", "))
 }
 
-/// Explains why the longest stall outlasted its main cause.
+/// Returns what else prolonged the longest stall.
 fn aftermath(cause: &Cause, result: &RunResult) -> Option<&'static str> {
     let stall = result.impact.worst_stall().filter(|_| cause.explains == Symptom::WriteOutage)?;
+    let is_of_quorum = |other: &Cause| {
+        let is_during_stall = stall.from <= other.at && other.at <= stall.until;
+        other.id == CauseId::NoQuorum && is_during_stall
+    };
+    if cause.id != CauseId::NoQuorum && result.causes.iter().chain(&result.minor_causes).any(is_of_quorum) {
+        return Some("The voters also lost their quorum for a while.");
+    }
     if !matches!(cause.id, CauseId::Failover | CauseId::IsrShrink) {
         return None;
     }
