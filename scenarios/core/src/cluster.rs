@@ -70,7 +70,7 @@ pub fn server_gaps(cluster: &Cluster) -> Vec<String> {
 /// which overrides every file from then on (`ActivationRecordsGenerator.recordsForEmptyLog`).
 pub fn effective_properties(formatted: &Kafka, changes: &Properties) -> Properties {
     let mut effective = changes.clone();
-    if formatted.is_kraft() && formatted.kraft_release().rules().eligible_replicas {
+    if crate::budget::has_eligible_replicas(formatted) {
         effective.remove(MIN_ISR);
     }
     effective

@@ -6,6 +6,7 @@ use faultline_report::report::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTA
 use faultline_report::report::gates::Gates;
 use faultline_report::result::Kind;
 use faultline_scenario::Scenario;
+use faultline_scenario::budget::IsrRisks;
 use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::expect::{self, Bound, Figure};
 use faultline_types::defect::{Defect, Defects};
@@ -23,6 +24,8 @@ pub const DEGRADED: &str = "degraded";
 pub enum Scope {
     /// Simulated runs.
     Run,
+    /// Runs of generated schedules.
+    Campaign,
     /// The stored results of runs.
     Stored,
     /// A session with real clients.
@@ -104,6 +107,7 @@ impl Policy {
     fn obstacle(&self, entry: &Entry, scope: Scope, is_denied: bool) -> Option<&'static str> {
         Some(match (entry.class, scope) {
             (Class::Cluster, Scope::Cluster) | (Class::Application | Class::Run(_), Scope::Application) => return None,
+            (Class::Cluster, Scope::Campaign) if !is_denied && IsrRisks::IDS.contains(&entry.id) => return None,
             (Class::Cluster, _) => "only the audit of a cluster has this finding",
             (Class::Application, _) => "only the audit of an application has this finding",
             (Class::Invariant(_), Scope::Stored) if !is_denied => "pass it to the command that runs the shards",
@@ -118,7 +122,7 @@ impl Policy {
             (Class::Run(kind), _) if !is_denied || has_gate(kind) => return None,
             (Class::Run(_), Scope::Cluster | Scope::Session) => return None,
             (Class::Run(_), Scope::Stored) => "pass it to the command that runs the shards",
-            (Class::Run(kind), Scope::Run) => match figure(kind) {
+            (Class::Run(kind), Scope::Run | Scope::Campaign) => match figure(kind) {
                 Some(_) => return None,
                 None => "simulated runs store no figure for it; --deny degraded fails on every warning",
             },
@@ -146,9 +150,16 @@ impl Policy {
         invariants.map(|entry| entry.id.to_owned()).collect()
     }
 
-    /// Returns whether it adds expectations or known violations to a scenario.
+    /// Returns the allowed findings whose losses a fault budget leaves out.
+    pub fn accepted(&self) -> IsrRisks {
+        IsrRisks::of(|id| self.allows(id))
+    }
+
+    /// Returns whether it changes a scenario's expectations, known violations or generated faults.
     pub fn changes_scenario(&self) -> bool {
-        !self.invariants().is_empty() || self.denied_kinds().any(|kind| figure(kind).is_some())
+        !self.invariants().is_empty()
+            || !self.accepted().is_none()
+            || self.denied_kinds().any(|kind| figure(kind).is_some())
     }
 
     /// Adds the allowed bugs, and the gates for denied findings.
@@ -260,6 +271,8 @@ mod tests {
         for (allowed, denied, scope, is_valid) in [
             ("", "min-isr-1", Scope::Cluster, true),
             ("", "min-isr-1", Scope::Run, false),
+            ("min-isr-1", "", Scope::Campaign, true),
+            ("min-isr-1", "", Scope::Run, false),
             ("metadata-starvation", "", Scope::Run, true),
             ("", "failed-sends", Scope::Run, true),
             ("", "failed-sends", Scope::Stored, false),

@@ -153,6 +153,7 @@ pub(super) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         "audit" if matches.get_flag("migration") => Scope::Migration,
         "audit" => Scope::Cluster,
         "serve" => Scope::Session,
+        "fuzz" => Scope::Campaign,
         "merge" => Scope::Stored,
         _ => Scope::Run,
     };

@@ -60,7 +60,7 @@ pub(super) fn merge(args: &MergeArgs, gates: &Gates) -> Result<Exit, Failure> {
     let notice = builds::is_early_release(&spec.build)
         .then(|| "the shards' build did not store their command, so commands name their stored scenario".to_owned());
     let request = Request { spec, repeat, notice };
-    let mut session = Session::new(&args.outputs, &request, &base, None, limits)?;
+    let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
     let ran = triage(&mut session, &request.spec, limits);
     session.finish(ran, &args.outputs, &request.spec, &unchecked(&base, request.spec.configuration))
 }

@@ -163,6 +163,7 @@ impl Project {
         let scope = match command {
             "audit" if is_migration => Scope::Migration,
             "audit" => Scope::Cluster,
+            "fuzz" => Scope::Campaign,
             _ => Scope::Run,
         };
         for (name, id) in self.findings {

@@ -185,7 +185,7 @@ pub(super) fn survey(args: &SurveyArgs, gates: &Gates) -> Result<Exit, Failure> 
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);
     }
-    let mut session = Session::new(&args.outputs, &request, &swarm.base, None, *gates)?;
+    let mut session = Session::new(&args.outputs, &request, &swarm.base, None, *gates, jobs)?;
     let stop = threads::interruptible()?;
     let ran = match &job {
         Some(job) => kubernetes::run(job, jobs, &mut session, &stop),

@@ -44,6 +44,11 @@ impl BurstSender {
         (!producers.is_empty()).then_some(Self { producers, interval, windows })
     }
 
+    /// Adds the bursts of `later`, which begin after all of these.
+    pub(crate) fn append(&mut self, mut later: Self) {
+        self.windows.append(&mut later.windows);
+    }
+
     /// Returns the time of the next record.
     pub(crate) fn next(&self) -> Option<Instant> {
         self.windows.front().map(|(next, _)| *next)

@@ -84,13 +84,7 @@ fn explain_lists_the_necessary_faults_and_the_events_before_a_violation() {
     let dir = test_dir();
     sim(dir.path(), &["run", "hw-truncation", "--seed", "1", "-q"]);
     let printed = assert_exit(&sim(dir.path(), &["explain", "hw-truncation-1.flt"]), 1);
-    for part in [
-        "(R-CANDIDATE-COMPLETE)",
-        "needed       f0 at +2.000",
-        "f0 begins: kill broker1",
-        "broker2",
-        " <- ",
-    ] {
+    for part in ["(R-CANDIDATE-COMPLETE)", "needed       f0 at +2.000", "f0 begins: kill broker1", "broker2", " <- "] {
         assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
     }
     write_light(dir.path(), "rolling-restart");

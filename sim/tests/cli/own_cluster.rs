@@ -1,5 +1,6 @@
 //! `sim fuzz` on a user's own cluster, with and without a fault budget.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_campaigns::fuzz::extent::Extent;
@@ -8,9 +9,13 @@ use scenarios::Scenario;
 use scenarios::swarm::{Configuration, Profile, Swarm};
 use sim::run::Run;
 
-use crate::common::{assert_contains, assert_exit, assert_refused, sim_line, test_dir, write};
+use crate::common::{
+    FIX_RERUNS, assert_contains, assert_exit, assert_refused, command, line_with, parse_lines, sim_line, test_dir,
+    write,
+};
 
-const RECIPE: &str = "fuzz mine.yaml --fault-budget one-site --allow-known-bugs --max-lost 0 --seeds 24..48";
+const RECIPE: &str =
+    "fuzz mine.yaml --fault-budget one-site --allow known-bugs,isr-in-one-site --max-lost 0 --seeds 24..48";
 const SOUND: &str = "base: two-sites-witness\nname: mine\n";
 const MISPLACED: &str = "base: two-sites-witness
 workload:
@@ -23,7 +28,16 @@ fn the_recipe_passes_a_sound_cluster_and_fails_each_weakness() {
     let line = sweeps::either(RECIPE.replace("24..48", "24..36"), RECIPE.to_owned());
     let recipe = |flags: &str, status| assert_exit(&sim_line(dir.path(), &format!("{line}{flags}")), status);
     write(dir.path(), "mine.yaml", SOUND);
-    assert_contains(&recipe("", 0), &["fault budget one-site", "--steady runs the full load"]);
+    assert_contains(
+        &recipe("", 0),
+        &[
+            "fault budget one-site",
+            "(--allow isr-in-one-site)",
+            "--steady runs the full load",
+            "Covered",
+            "instead of 30 s",
+        ],
+    );
     assert_contains(&recipe(" --set acks=1", 1), &["DATA LOSS", "acks=1", "in 1 site at once"]);
     let unclean = recipe(" --set min.insync.replicas=1 --set unclean.leader.election.enable=true", 1);
     assert_contains(&unclean, &["DATA LOSS", "unclean.leader.election.enable"]);
@@ -31,6 +45,105 @@ fn the_recipe_passes_a_sound_cluster_and_fails_each_weakness() {
     assert_contains(&recipe("", 1), &["NO RECOVERY", "payments"]);
     write(dir.path(), "mine.yaml", SOUND);
     assert_contains(&recipe(" --set offsets.topic.replication.factor=3", 1), &["offsets.topic.replication.factor=3"]);
+}
+
+#[test]
+fn a_budget_loses_the_followers_and_then_the_data_of_its_victims() {
+    let dir = test_dir();
+    let fuzz = |flags: &str, status| {
+        assert_exit(&sim_line(dir.path(), &format!("fuzz --max-lost 0 --seeds 21..22 --fault-budget {flags}")), status)
+    };
+    let lax = fuzz("one-host three-zones --set min.insync.replicas=1", 1);
+    assert_contains(&lax, &["DATA LOSS", "1 host in 1 site at once", "`--allow min-isr-1` leaves that out"]);
+    assert_contains(
+        &fuzz("one-host three-zones --set min.insync.replicas=1 --allow min-isr-1", 0),
+        &["(--allow min-isr-1)"],
+    );
+    assert!(!fuzz("one-host three-zones", 0).contains("nor is"));
+    assert_contains(&fuzz("one-host three-zones --kafka-version 3.9.1", 0), &["KIP-966"]);
+
+    let gathered = fuzz("one-site two-sites-witness", 1);
+    assert_contains(&gathered, &["DATA LOSS", "in 1 site at once", "`--allow isr-in-one-site` leaves that out"]);
+}
+
+#[test]
+fn a_run_that_times_its_own_incidents_repeats_from_its_schedule() {
+    let dir = test_dir();
+    assert_exit(&sim_line(dir.path(), "fuzz three-zones --fault-budget one-site --seeds 0..8 --out campaign"), 0);
+    let spec = faultline_campaigns::fuzz::store::read_spec(&dir.path().join("campaign")).unwrap().unwrap();
+    let swarm = spec.swarm().unwrap();
+    let options = Options::of(&spec);
+    let configuration = Arc::new(swarm.world(0));
+    let mut cases = Cases::new(&swarm, options, configuration.clone());
+
+    let mut repeated = 0;
+    for result in parse_lines(&std::fs::read_to_string(dir.path().join("campaign/results.jsonl")).unwrap()) {
+        let seed = result["seed"].as_u64().unwrap();
+        let budget = options.fault_budget.unwrap();
+        if faultline_scenario::budget::incidents(&configuration, swarm.profile, budget, options.accepted, seed).len()
+            > 1
+        {
+            let case = cases.case(seed);
+            let run = Run::new(case.scenario, case.seeds, &case.schedule);
+            let fresh = run.finish(&mut |_: &_| {}, &mut |_| ControlFlow::Continue(()));
+            assert_eq!(result["fingerprint"], fresh.outcome.fingerprint, "seed {seed}");
+            repeated += 1;
+        }
+    }
+    assert!(repeated > 1, "only {repeated} seeds have several incidents");
+}
+
+#[test]
+fn most_seeds_run_a_sample_of_a_large_cluster_that_keeps_its_misplaced_partition() {
+    let dir = test_dir();
+    let mut topics = "Topic: orders\tPartitionCount: 60\tReplicationFactor: 3\tConfigs: \n".to_owned();
+    for partition in 0..60 {
+        // Brokers 6 and 9 are in the same zone.
+        let ids = if partition == 47 { [9, 6, 10] } else { [0, 1, 2].map(|step| (partition + step) % 12) };
+        let [leader, second, third] = ids;
+        let replicas = format!("{leader},{second},{third}");
+        topics += &format!(
+            "\tTopic: orders\tPartition: {partition}\tLeader: {leader}\tReplicas: {replicas}\tIsr: {replicas}\n"
+        );
+    }
+    write(dir.path(), "topics.txt", topics);
+    for id in 0..12 {
+        let properties = format!(
+            "process.roles=broker\nnode.id={id}\nbroker.rack=zone-{}\nmin.insync.replicas=2\n\
+             controller.quorum.voters=901@c.zone-0:9093,902@c.zone-1:9093,903@c.zone-2:9093\n\
+             controller.listener.names=CONTROLLER\nlisteners=PLAINTEXT://kafka{id}:9092\n",
+            id % 3
+        );
+        write(dir.path(), &format!("broker{id}.properties"), properties);
+    }
+    let show = |seeds: &str| {
+        let line = format!("fuzz --cluster . --fault-budget one-site --show --seeds {seeds}");
+        Scenario::parse("", &assert_exit(&sim_line(dir.path(), &line), 0)).unwrap()
+    };
+    let (whole, sample) = (show("0..1"), show("8..9"));
+    assert_eq!([&whole, &sample].map(|it| it.cluster.kafka.brokers.len()), [12, 6]);
+    assert!(sample.workload.partition_count() < whole.workload.partition_count());
+    assert!(sample.phases.quiet_hold < whole.phases.quiet_hold);
+
+    let misplaced = sample.workload.named_topics.iter().find(|topic| topic.name == "orders.p47").unwrap();
+    let zones: Vec<i32> = misplaced.assignment[0].iter().map(|id| id.0 % 3).collect();
+    assert_eq!(zones, [0, 0, 1]);
+}
+
+#[test]
+fn a_red_campaign_shrinks_its_worst_failure() {
+    let dir = test_dir();
+    let line = "fuzz --defect no-min-isr --seeds 0..2 --out campaign --json summary.json";
+    let output = command(dir.path()).env(FIX_RERUNS, "1").args(line.split(' ')).output().unwrap();
+    let report = assert_exit(&output, 1);
+    let summary: serde_json::Value =
+        serde_json::from_slice(&std::fs::read(dir.path().join("summary.json")).unwrap()).unwrap();
+    let replay = summary["shrunk"]["replay"].as_str().unwrap();
+    line_with(&report, &["shrunk  to", replay]);
+    let faults = summary["shrunk"]["faults"].as_array().unwrap();
+    assert_eq!(faults.len(), 1, "{report}");
+    assert_contains(&report, &[faults[0].as_str().unwrap()]);
+    assert_contains(&assert_exit(&sim_line(dir.path(), &format!("replay {replay}")), 1), &["R-ACK-RULE"]);
 }
 
 #[test]
@@ -73,7 +186,8 @@ fn schedules_reach_their_budget_and_never_exceed_it() {
     base.workload.consumers.clear();
     let swarm = Swarm { base, profile: Profile::Everything, configuration: Configuration::Kept };
     let most = |budget: Option<&str>| {
-        let options = Options { fault_budget: budget.map(|text| text.parse().unwrap()), light_load: true };
+        let options =
+            Options { fault_budget: budget.map(|text| text.parse().unwrap()), light_load: true, ..Options::default() };
         (0..sweeps::either(10, 24)).fold((0, 0), |(hosts, sites), number| {
             let case = Cases::new(&swarm, options, Arc::new(swarm.world(number))).case(number * 8);
             Scenario::parse("", &case.scenario.to_yaml()).unwrap();

@@ -42,7 +42,7 @@ pub(crate) fn search(
         budget.check(&base)?;
         if has_steps { Err("it cannot limit an operator's steps".to_owned()) } else { Ok(budget) }
     })?;
-    let options = Options { fault_budget, light_load: !has_steps };
+    let options = Options { fault_budget, light_load: !has_steps, ..Options::default() };
     let mut gates = options.add_gates(Gates::default());
     gates.limits.max_lost = Some(0);
     let configuration = if has_steps { Configuration::KeptSchedule } else { Configuration::Kept };

@@ -5,6 +5,7 @@ use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
 use super::FaultBudget;
+use super::exposure::{IsrRisks, may_lose_last_copy};
 use super::victims::Servers;
 use crate::Scenario;
 use crate::fault::{Fault, HostSelector, Place, Ports, Route, Unsynced};
@@ -15,6 +16,8 @@ use crate::swarm::Profile;
 const MAX_PAUSE_MS: u64 = 3_000;
 /// Latest start of a fault after the end of an incident's earlier faults, so that it meets their recovery.
 const AFTERMATH: Span = Span::from_secs(20);
+/// Further attempts to pick a broker's host, where half of the hosts may have only a voter.
+const MAX_REDRAWS: usize = 3;
 
 /// Faults of the same hosts and sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,9 +29,16 @@ pub struct Incident {
 }
 
 /// Generates one to three incidents from the configuration's chaos profile. The last may be a permanent loss.
-pub fn incidents(configuration: &Scenario, profile: Profile, budget: FaultBudget, seed: u64) -> Vec<Incident> {
+/// No incident brings about the `accepted` risks.
+pub fn incidents(
+    configuration: &Scenario,
+    profile: Profile,
+    budget: FaultBudget,
+    accepted: IsrRisks,
+    seed: u64,
+) -> Vec<Incident> {
     let random = Random::new(seed, Purpose::Schedule, named("incidents"));
-    let mut generator = Generator { configuration, servers: Servers::of(configuration), random };
+    let mut generator = Generator { configuration, servers: Servers::of(configuration), accepted, random };
     let count = 1 + generator.random.weighted(&[6, 3, 1]);
     let has_all_kinds = matches!(profile, Profile::Everything | Profile::Applications);
     let incident = |number| {
@@ -36,6 +46,10 @@ pub fn incidents(configuration: &Scenario, profile: Profile, budget: FaultBudget
         let mut faults = match generator.random.below(10) {
             0 | 1 if has_all_kinds && number == count => generator.permanent_loss(&victims),
             2 | 3 if has_all_kinds => generator.stranded_leader(),
+            4 if has_all_kinds => match generator.exposed(&victims, budget) {
+                Some(exposed) => generator.lost_last_copy(&exposed, number == count),
+                None => generator.of_profile(&victims),
+            },
             _ => generator.of_profile(&victims),
         };
         if faults.is_empty() {
@@ -50,12 +64,28 @@ pub fn incidents(configuration: &Scenario, profile: Profile, budget: FaultBudget
 struct Generator<'a> {
     configuration: &'a Scenario,
     servers: Servers<'a>,
+    accepted: IsrRisks,
     random: Random,
 }
 
 impl Generator<'_> {
     fn span(&mut self, low_ms: u64, high_ms: u64) -> Span {
         Span::from_ms(self.random.within(low_ms, high_ms))
+    }
+
+    fn may_lose_data(&self, victims: &[Place]) -> bool {
+        may_lose_last_copy(self.configuration, &self.servers.brokers_at(victims), self.accepted)
+    }
+
+    /// Returns victims that may lose the last copy of their data: these, or others if these have no broker.
+    fn exposed(&mut self, victims: &[Place], budget: FaultBudget) -> Option<Vec<Place>> {
+        let mut victims = victims.to_vec();
+        for _ in 0..MAX_REDRAWS {
+            if self.servers.brokers_at(&victims).is_empty() {
+                victims = self.servers.choose(budget, &mut self.random);
+            }
+        }
+        self.may_lose_data(&victims).then_some(victims)
     }
 
     fn permanent_loss(&self, victims: &[Place]) -> Vec<Planned> {
@@ -67,21 +97,47 @@ impl Generator<'_> {
     /// Cuts a broker off from its followers until its ISRs have shrunk, and then kills it.
     fn stranded_leader(&mut self) -> Vec<Planned> {
         let Some((process, route)) = self.servers.broker(&mut self.random) else { return Vec::new() };
+        let (cut, shrunk) = self.cut_replication(route);
+        vec![cut, Planned::new(shrunk, self.span(5_000, 40_000), Fault::Kill { process })]
+    }
+
+    /// Cuts the victims off from their followers until their ISRs have shrunk, and then destroys their data. The
+    /// last incident loses their hosts permanently, and any other their disks.
+    fn lost_last_copy(&mut self, victims: &[Place], is_last: bool) -> Vec<Planned> {
+        let followers = self.servers.other_brokers(victims);
+        if followers.is_empty() {
+            return Vec::new();
+        }
+        // The other direction stays open, since a controller on one of those brokers must accept the smaller ISR.
+        let (cut, shrunk) = self.cut_replication(Route { from: followers, to: victims.to_vec(), ..Route::default() });
+
+        let losses = if is_last {
+            self.permanent_loss(victims)
+        } else {
+            let outage = self.span(5_000, 40_000);
+            self.servers.lost_disks(victims).into_iter().map(|fault| Planned::new(Span::ZERO, outage, fault)).collect()
+        };
+        let mut faults = vec![cut];
+        faults.extend(losses.into_iter().map(|loss| Planned { at: shrunk, ..loss }));
+        faults
+    }
+
+    /// Returns a cut of the brokers' port, and a time shortly before its end by which the ISRs have shrunk.
+    fn cut_replication(&mut self, route: Route) -> (Planned, Span) {
         let brokers = self.configuration.cluster.kafka.brokers.iter();
         let lag_ms = brokers.map(|broker| u64::from(broker.config.replica_lag_time_max_ms)).max().unwrap_or(0);
         // The leader checks its followers every half lag time.
         let shrunk = self.span(lag_ms * 3 / 2, lag_ms * 2);
         // The port leaves the connections of a voter on the same host alone.
         let cut = Fault::cut(Route { ports: Ports { src: Vec::new(), dst: vec![KAFKA_PORT] }, ..route });
-        vec![
-            Planned::new(Span::ZERO, shrunk + Span::from_secs(1), cut),
-            Planned::new(shrunk, self.span(5_000, 40_000), Fault::Kill { process }),
-        ]
+        (Planned::new(Span::ZERO, shrunk + Span::from_secs(1), cut), shrunk)
     }
 
-    /// Redirects the first faults of an unrestricted schedule to the victims.
+    /// Redirects the first faults of an unrestricted schedule to the victims. Unless they may lose their last copy,
+    /// only the first fault destroys any.
     fn of_profile(&mut self, victims: &[Place]) -> Vec<Planned> {
-        let Self { configuration, servers, random } = self;
+        let may_lose_data = self.may_lose_data(victims);
+        let Self { configuration, servers, random, .. } = self;
         let Some(chaos) = &configuration.chaos else { return Vec::new() };
         let mut generated = chaos.draw(configuration, random.below(u64::MAX));
         generated.truncate(random.within(1, 3 + victims.len() as u64) as usize);
@@ -92,7 +148,7 @@ impl Generator<'_> {
             let latest = faults.iter().map(|earlier| earlier.end() + AFTERMATH).max().unwrap_or(Span::ZERO);
             let at = (planned.at - skipped).min(latest);
             skipped = planned.at - at;
-            let fault = if faults.is_empty() { planned.fault } else { keeping_data(planned.fault) };
+            let fault = if faults.is_empty() || may_lose_data { planned.fault } else { keeping_data(planned.fault) };
             let hit = if random.chance(1, 2) { victims } else { std::slice::from_ref(random.pick(victims)) };
             for victim in hit {
                 let victim = if random.chance(1, 3) { servers.narrow(*victim, random) } else { *victim };
@@ -104,8 +160,7 @@ impl Generator<'_> {
     }
 }
 
-/// Returns a similar fault that destroys no data. An earlier fault may have left other hosts behind, and losing the
-/// only current copy would then exceed the budget.
+/// Returns a similar fault that destroys no data.
 fn keeping_data(fault: Fault) -> Fault {
     match fault {
         Fault::HostCrash { host, .. } => Fault::HostCrash { host, unsynced: Unsynced::Keep },

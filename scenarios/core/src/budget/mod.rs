@@ -3,6 +3,7 @@
 //! A schedule within a budget is a series of incidents. All faults of an incident hit the same hosts and sites, and the
 //! next incident waits until the cluster has caught up. Only a run shows when that is, so the campaign sets the times.
 
+mod exposure;
 mod incident;
 mod victims;
 
@@ -11,6 +12,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::exposure::{IsrRisks, has_eligible_replicas};
 pub use self::incident::{Incident, incidents};
 use self::victims::Servers;
 use crate::Scenario;

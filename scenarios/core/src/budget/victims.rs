@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_types::id::HostId;
+use faultline_types::id::{BrokerId, HostId};
 use faultline_types::random::Random;
 
 use super::FaultBudget;
@@ -65,6 +65,49 @@ impl<'a> Servers<'a> {
     fn hosts_outside(&self, victim: Place, is_wanted: fn(&Process) -> bool) -> Vec<Place> {
         let outside = self.processes.iter().filter(|it| is_wanted(it) && !self.holds(victim, it.host));
         hosts_of(outside).into_iter().map(place).collect()
+    }
+
+    fn brokers(&self) -> impl Iterator<Item = &Process> {
+        self.processes.iter().filter(|process| is_broker(process))
+    }
+
+    fn is_hit(&self, process: &Process, victims: &[Place]) -> bool {
+        victims.iter().any(|victim| self.holds(*victim, process.host))
+    }
+
+    pub(super) fn brokers_at(&self, victims: &[Place]) -> Vec<BrokerId> {
+        let id = |process: &Process| match process.kind {
+            ProcessKind::Broker { broker } if self.is_hit(process, victims) => Some(broker),
+            _ => None,
+        };
+        self.processes.iter().filter_map(id).collect()
+    }
+
+    /// Returns the hosts of the brokers outside the victims.
+    pub(super) fn other_brokers(&self, victims: &[Place]) -> Vec<Place> {
+        let others = self.brokers().filter(|broker| !self.is_hit(broker, victims));
+        hosts_of(others).into_iter().map(place).collect()
+    }
+
+    /// Returns the loss of each of the victims' disks that no voter depends on.
+    pub(super) fn lost_disks(&self, victims: &[Place]) -> Vec<Fault> {
+        let mut faults = Vec::new();
+        for broker in self.brokers().filter(|broker| self.is_hit(broker, victims)) {
+            let fault = Fault::LoseDisk { process: self.selector(broker) };
+            if self.suits(&fault, broker) {
+                faults.push(fault);
+            }
+        }
+        faults
+    }
+
+    /// Returns the largest single victims within a budget.
+    pub(super) fn candidates(&self, budget: FaultBudget) -> Vec<Place> {
+        if budget.sites > 0 {
+            self.sites().into_iter().map(Place::Site).collect()
+        } else {
+            self.hosts().into_iter().map(place).collect()
+        }
     }
 
     /// Picks sites and hosts that use up the budget.

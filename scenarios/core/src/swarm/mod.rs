@@ -27,6 +27,7 @@ use faultline_types::id::ClusterId;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
+pub use self::configuration::hold;
 use crate::chaos::Weights;
 use crate::nearest::{after_hint, hint};
 use crate::netem::Netem;

@@ -12,11 +12,11 @@ use faultline_record::record::Record;
 use faultline_scenario::swarm::Swarm;
 use faultline_types::observation::Observed;
 
-use super::case::{self, CaseResult, Runner};
+use super::case::{CaseResult, Runner};
 use super::own::{Cases, Options};
 use super::scored::{ScoredCase, ScoredEvent};
 use super::spec::Spec;
-use super::triage;
+use super::{reduced, triage};
 
 /// Interval between [`CampaignEvent::Tick`] events while no result arrives.
 const TICK: Duration = Duration::from_millis(200);
@@ -35,6 +35,8 @@ struct Work<'a> {
     is_done: &'a (dyn Fn(u64) -> bool + Sync),
     next_configuration: AtomicU64,
     stop: &'a AtomicBool,
+    /// The generator of most configurations of a given cluster.
+    reduced: Option<Swarm>,
 }
 
 impl Work<'_> {
@@ -88,7 +90,8 @@ pub fn run_scored<R: Runner, E>(
     stop: &AtomicBool,
     on_progress: &mut dyn FnMut(ScoredEvent) -> Result<(), E>,
 ) -> Result<(), E> {
-    let work = Work { spec, is_done, next_configuration: AtomicU64::new(spec.world_of(spec.from)), stop };
+    let reduced = reduced::swarm(swarm, Options::of(spec));
+    let work = Work { spec, is_done, next_configuration: AtomicU64::new(spec.world_of(spec.from)), stop, reduced };
     std::thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..jobs.max(1) {
@@ -116,6 +119,7 @@ type Sender = mpsc::Sender<(Box<ScoredCase>, Option<Box<Record>>)>;
 fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Sender) {
     while let Some((config_number, seeds)) = work.next() {
         tracing::debug!(configuration = config_number, "warming up");
+        let swarm = work.reduced.as_ref().filter(|_| !reduced::is_whole(config_number)).unwrap_or(swarm);
         let scenario = Arc::new(swarm.world(config_number));
         let started = runner.start_up(&scenario, config_number, &mut |_: &Observed| {});
         let mut cases = Cases::new(swarm, Options::of(work.spec), scenario);
@@ -123,8 +127,7 @@ fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sen
             if work.stop.load(Ordering::Relaxed) {
                 return;
             }
-            let case = cases.case(seed);
-            let result = case::run_scored(runner, &started, seed, &case, &mut |_: &Observed| {});
+            let result = cases.run(runner, &started, seed);
             if sender.send(triage::complete(runner, result)).is_err() {
                 // The receiver is gone because a result could not be written.
                 return;

@@ -3,6 +3,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use faultline_analysis::impact::Recorder;
 use faultline_engine::kernel::Observer;
 use faultline_record::record::{Checkpoint, Outcome, Record};
 use faultline_record::subject::Subject;
@@ -123,6 +124,21 @@ pub trait Runner: Sync {
     fn gates(&self) -> Option<&Gates> {
         None
     }
+
+    /// Returns the state from which a case can run while its schedule grows; `None` if it needs the whole schedule.
+    #[doc(hidden)]
+    fn warm_up<'a>(&self, _warmed_up: &'a Self::World) -> Option<WarmUp<'a>> {
+        None
+    }
+}
+
+/// A run at the end of its warm-up, with what a runner has kept of it.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct WarmUp<'a> {
+    pub(super) run: &'a Run,
+    pub(super) checkpoints: &'a [Checkpoint],
+    pub(super) recorder: Option<&'a Recorder>,
 }
 
 /// Warms up each configuration once and forks it for each of its seeds.
@@ -165,6 +181,11 @@ impl Runner for Forks {
         let _ = checkpoints.iter().try_for_each(|checkpoint| on_checkpoint(*checkpoint));
         run.fork_for(case).finish(watcher, on_checkpoint)
     }
+
+    fn warm_up<'a>(&self, warmed_up: &'a StartedUp) -> Option<WarmUp<'a>> {
+        let (run, checkpoints) = warmed_up.0.as_ref()?;
+        Some(WarmUp { run, checkpoints, recorder: None })
+    }
 }
 
 /// Runs case `number`. A failure comes with its recording, unless it is [`NOT_REPRODUCIBLE`].
@@ -193,6 +214,17 @@ pub(super) fn run_scored<R: Runner>(
             ControlFlow::Continue(())
         })
     });
+    score(number, case, finished, checkpoints, runner.gates())
+}
+
+/// Returns the result of a case that has run, and its recording if it has failed.
+pub(super) fn score(
+    number: u64,
+    case: &Case,
+    finished: Result<(Finished, Option<Scorecard>), Panicked>,
+    checkpoints: Vec<Checkpoint>,
+    gates: Option<&Gates>,
+) -> (Box<ScoredCase>, Option<Box<Record>>) {
     let (mut outcome, inputs, reached) = match &finished {
         Ok((finished, _)) => {
             let flags = finished.judgement.coverage.flags();
@@ -220,7 +252,7 @@ pub(super) fn run_scored<R: Runner>(
         }
         None => failure,
     });
-    if let (Some(gates), Ok((_, Some(card)))) = (runner.gates(), &finished) {
+    if let (Some(gates), Ok((_, Some(card)))) = (gates, &finished) {
         gates.record(&mut outcome, &card.metrics, &card.more);
     }
     let (metrics, more) = finished.ok().and_then(|(_, card)| card).map(|it| (Box::new(it.metrics), it.more)).unzip();

@@ -3,24 +3,29 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use faultline_engine::kernel::Observer;
+use faultline_engine::kernel::waits::Inspecting;
+use faultline_record::record::Record;
 use faultline_report::report::gates::Gates;
+use faultline_report::result::RunResult;
 use faultline_run::guard::guard;
-use faultline_run::run::{Run, has_caught_up};
+use faultline_run::run::Run;
 use faultline_scenario::Scenario;
-use faultline_scenario::budget::{self, FaultBudget};
+use faultline_scenario::budget::{self, FaultBudget, IsrRisks};
 use faultline_scenario::census::Unread;
-use faultline_scenario::schedule::{Planned, Schedule};
-use faultline_scenario::swarm::{Case, Swarm, load, seeds_of};
+use faultline_scenario::swarm::{Case, Swarm, load};
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
+
+use super::case::{self, Runner};
+use super::incidents::{Incidents, case_of};
+use super::scored::ScoredCase;
 
 /// Start of the comment that holds the options in a campaign's scenario.
 const HEADER: &str = "# Campaign options: ";
 /// Start of each further line, which names an unread part of the input and the step that settles it.
 const UNREAD: &str = "# Unread: ";
-/// Longest wait for a recovery between incidents. The schedule ends there, and its run decides whether that is a failure.
-const MAX_RECOVERY: Span = Span::from_secs(300);
 
 /// Options that [`Spec`](super::spec::Spec), a released type, has no fields for. They are the first line of its
 /// scenario, so that they reach stored campaigns, shards and pods with it.
@@ -31,6 +36,9 @@ pub struct Options {
     pub fault_budget: Option<FaultBudget>,
     /// Whether the scenario has a reduced load, and each fault phase lasts only as long as its faults.
     pub light_load: bool,
+    /// The losses that the budget leaves out.
+    #[serde(default, skip_serializing_if = "IsrRisks::is_none")]
+    pub accepted: IsrRisks,
 }
 
 impl Options {
@@ -91,7 +99,7 @@ pub struct Cases<'a> {
     swarm: &'a Swarm,
     options: Options,
     configuration: Arc<Scenario>,
-    /// The warm-up from which recoveries are timed, once a case has needed it.
+    /// The warm-up from which [`Self::case`] times recoveries, once it has needed one.
     warmed_up: Option<Run>,
 }
 
@@ -103,56 +111,68 @@ impl<'a> Cases<'a> {
 
     /// Generates the case of a seed. With a fault budget, that simulates all its incidents but the last.
     pub fn case(&mut self, seed: u64) -> Case {
-        let schedule = if let Some(budget) = self.options.fault_budget {
-            self.within(budget, seed)
-        } else {
-            let mut case = self.swarm.case_in(self.configuration.clone(), seed);
-            if !self.options.light_load {
-                return case;
-            }
-            load::skip_lead_in(&mut case.schedule);
-            case.schedule
-        };
-        let rest = if self.options.light_load { Span::ZERO } else { self.configuration.phases.faults };
-        let rest = rest.saturating_sub(schedule.end());
-        self.with(schedule, seed, rest)
-    }
-
-    /// Returns the case whose fault phase ends about `rest` after the schedule.
-    fn with(&self, schedule: Schedule, seed: u64, rest: Span) -> Case {
-        let mut scenario = schedule.written_into(&self.configuration);
-        scenario.phases.faults = Span::from_secs((schedule.end() + rest).as_ms() / 1_000 + 1);
-        Case { scenario: Arc::new(scenario), seeds: seeds_of(seed), schedule }
-    }
-
-    fn within(&mut self, budget: FaultBudget, seed: u64) -> Schedule {
-        let mut faults = Vec::new();
-        for incident in budget::incidents(&self.configuration, self.swarm.profile, budget, seed) {
-            let recovered = if faults.is_empty() { Some(Span::ZERO) } else { self.recovery(faults.clone(), seed) };
-            let Some(recovered) = recovered else { break };
-            let start = recovered + incident.pause;
-            faults.extend(incident.faults.into_iter().map(|fault| Planned { at: start + fault.at, ..fault }));
-        }
-        Schedule::new(faults)
-    }
-
-    /// Returns when the cluster has caught up after these faults. `None` if it does not, or if the run fails or panics,
-    /// which the run of the case then repeats and reports.
-    fn recovery(&mut self, faults: Vec<Planned>, seed: u64) -> Option<Span> {
-        let case = self.with(Schedule::new(faults), seed, MAX_RECOVERY);
-        let time = || {
-            let start_up = || Run::start_up(self.configuration.clone(), case.seeds.start_up);
-            let mut run = Some(self.warmed_up.get_or_insert_with(start_up)).filter(|it| !it.is_over())?.fork_for(&case);
-            let mut until = run.start() + case.schedule.end();
-            while until < run.faults_end() && !run.is_over() {
-                until += Span::from_secs(1);
-                run.advance_to(until, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-                if has_caught_up(&run) {
-                    return Some(until - run.start());
+        let configuration = self.configuration.clone();
+        let Some(mut incidents) = self.incidents(&configuration, seed) else { return self.unrestricted(seed) };
+        if incidents.has_pending() {
+            let start_up = incidents.case.seeds.start_up;
+            // A run of the case repeats a panic, and reports it.
+            let _ = guard(|| {
+                let warmed_up = self.warmed_up.get_or_insert_with(|| Run::start_up(configuration.clone(), start_up));
+                if !warmed_up.is_over() {
+                    incidents.unfold(warmed_up, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
                 }
-            }
-            None
+            });
+        }
+        incidents.case
+    }
+
+    /// Runs the [case](Self::case) of a seed. The run itself times the incidents, so that none is simulated twice.
+    pub(super) fn run<R: Runner>(
+        &mut self,
+        runner: &R,
+        warmed_up: &R::World,
+        seed: u64,
+    ) -> (Box<ScoredCase>, Option<Box<Record>>) {
+        let configuration = self.configuration.clone();
+        let Some((mut incidents, warm_up)) = self.incidents(&configuration, seed).zip(runner.warm_up(warmed_up)) else {
+            return case::run_scored(runner, warmed_up, seed, &self.case(seed), &mut |_: &Observed| {});
         };
-        guard(time).ok().flatten()
+        let mut checkpoints = warm_up.checkpoints.to_vec();
+        let finished = guard(|| {
+            let keep = &mut |checkpoint| {
+                checkpoints.push(checkpoint);
+                ControlFlow::Continue(())
+            };
+            let mut recorder = warm_up.recorder.cloned();
+            let watcher: &mut dyn Observer = match &mut recorder {
+                Some(recorder) => &mut Inspecting(recorder),
+                None => &mut |_: &Observed| {},
+            };
+            let finished = incidents.unfold(warm_up.run, watcher, keep).finish(watcher, keep);
+            let card =
+                recorder.map(|recorder| RunResult::new(&incidents.case.scenario, &finished, recorder).scorecard());
+            (finished, card)
+        });
+        case::score(seed, &incidents.case, finished, checkpoints, runner.gates())
+    }
+
+    /// Returns the shortest fault phase. Under a light load, it ends with the last fault.
+    fn min_phase(&self) -> Span {
+        if self.options.light_load { Span::ZERO } else { self.configuration.phases.faults }
+    }
+
+    fn incidents<'c>(&self, configuration: &'c Scenario, seed: u64) -> Option<Incidents<'c>> {
+        let Options { fault_budget, accepted, .. } = self.options;
+        let incidents = budget::incidents(configuration, self.swarm.profile, fault_budget?, accepted, seed);
+        Some(Incidents::new(configuration, incidents, seed, self.min_phase()))
+    }
+
+    fn unrestricted(&self, seed: u64) -> Case {
+        let mut case = self.swarm.case_in(self.configuration.clone(), seed);
+        if !self.options.light_load {
+            return case;
+        }
+        load::skip_lead_in(&mut case.schedule);
+        case_of(&self.configuration, case.schedule, seed, Span::ZERO)
     }
 }

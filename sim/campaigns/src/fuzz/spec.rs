@@ -104,6 +104,8 @@ impl Spec {
         compare("configuration", describe(self.configuration), describe(other.configuration));
         let budget = |spec| Options::of(spec).fault_budget.map_or("none".to_owned(), |budget| budget.to_string());
         compare("fault budget", budget(self), budget(other));
+        let accepted = |spec| Options::of(spec).accepted.to_string();
+        compare("allowed findings", accepted(self), accepted(other));
         let load = |spec| if Options::of(spec).light_load { "light" } else { "as given" }.to_owned();
         compare("load", load(self), load(other));
         compare("strategy", format!("{:?}", self.strategy), format!("{:?}", other.strategy));

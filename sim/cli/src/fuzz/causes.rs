@@ -9,6 +9,7 @@ use faultline_campaigns::fuzz::findings::Group;
 use faultline_campaigns::fuzz::scored::ScoredCase;
 use faultline_invariants::Invariant;
 use faultline_record::file;
+use faultline_record::threads::with_threads;
 use faultline_report::plan::Plan;
 use faultline_report::report::failure::is_limit;
 use faultline_report::report::gates::Gates;
@@ -16,6 +17,7 @@ use faultline_report::report::verdict;
 use faultline_report::rerun::{Budget, bugs};
 use faultline_report::result::RunResult;
 use faultline_run::guard::{PANIC, guard};
+use rayon::prelude::*;
 
 /// Maximum number of groups to rerun.
 const MAX_GROUPS: usize = 8;
@@ -28,8 +30,9 @@ pub(super) fn of(
     results: &BTreeMap<u64, ScoredCase>,
     dir: Option<&Path>,
     is_interrupted: bool,
+    jobs: usize,
 ) -> BTreeMap<u64, String> {
-    let violations = groups.iter().filter(|group| Invariant::named(&group.law).is_some());
+    let violations: Vec<&Group> = groups.iter().filter(|group| Invariant::named(&group.law).is_some()).collect();
     let describe = |(index, group): (usize, &Group)| {
         let cause = match index {
             _ if is_interrupted => Err("the campaign was interrupted".to_owned()),
@@ -39,7 +42,10 @@ pub(super) fn of(
         (group.smallest, cause.unwrap_or_else(|why| format!("{}: cause unknown ({why}).", group.law)))
     };
     let of_limits = groups.iter().filter_map(|it| Some((it.smallest, results[&it.smallest].cause()?.text.clone())));
-    violations.enumerate().map(describe).chain(of_limits).collect()
+    let mut causes: BTreeMap<u64, String> =
+        with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect());
+    causes.extend(of_limits);
+    causes
 }
 
 /// Returns the hosts and sites that the faults of each group's smallest seed affected, where it can be rerun.
@@ -53,7 +59,13 @@ pub(super) fn extents(groups: &[Group], dir: Option<&Path>) -> BTreeMap<u64, Ext
 
 /// Returns the lines under `Fix` that `sim run` prints for the smallest seed of each of the largest groups. A violated
 /// invariant has its known bug instead.
-pub(super) fn fixes(groups: &[Group], gates: &Gates, budget: Budget, dir: Option<&Path>) -> BTreeMap<u64, Vec<String>> {
+pub(super) fn fixes(
+    groups: &[Group],
+    gates: &Gates,
+    budget: Budget,
+    dir: Option<&Path>,
+    jobs: usize,
+) -> BTreeMap<u64, Vec<String>> {
     let advise = |group: &Group| {
         let plan = plan(group, dir).ok().filter(|plan| plan.scenario.guests.is_empty())?;
         let (mut finished, mut result) = guard(|| RunResult::of_run(plan.begin())).ok()?;
@@ -61,7 +73,8 @@ pub(super) fn fixes(groups: &[Group], gates: &Gates, budget: Budget, dir: Option
         advice::complete(&plan, &finished, &mut result, budget);
         Some((group.smallest, verdict::fixes(&result, false)))
     };
-    groups.iter().filter(|group| is_limit(&group.law)).take(MAX_ADVISED).filter_map(advise).collect()
+    let largest: Vec<&Group> = groups.iter().filter(|group| is_limit(&group.law)).take(MAX_ADVISED).collect();
+    with_threads(jobs, || largest.into_par_iter().filter_map(advise).collect())
 }
 
 fn plan(group: &Group, dir: Option<&Path>) -> Result<Plan, String> {

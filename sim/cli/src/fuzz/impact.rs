@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use faultline_analysis::impact::CauseId;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::fuzz::case::NOT_REPRODUCIBLE;
+use faultline_campaigns::fuzz::findings::Group;
 use faultline_campaigns::fuzz::measured::{Spread, causes, count_causes};
 use faultline_campaigns::fuzz::scored::{ScoredCase, describe};
 use faultline_report::page::sheet::Part;
@@ -74,6 +75,8 @@ pub(super) struct Impacts<'a> {
     not_simulated: &'a [String],
     /// The parts of the input that decide the cluster and could not be read.
     pub(super) unread: Vec<String>,
+    /// A sentence on what the schedules did, which a campaign without failures prints.
+    pub(super) covered: Option<String>,
 }
 
 impl<'a> Impacts<'a> {
@@ -83,7 +86,7 @@ impl<'a> Impacts<'a> {
         one: &'a str,
         not_simulated: &'a [String],
     ) -> Self {
-        Self { results, gates, one, not_simulated, unread: Vec::new() }
+        Self { results, gates, one, not_simulated, unread: Vec::new(), covered: None }
     }
 
     /// Returns whether nothing failed, but on a cluster that may not be the user's.
@@ -180,6 +183,12 @@ impl<'a> Impacts<'a> {
         alike.max_by_key(|result| (excess(&failure.law, result), badness(result)))
     }
 
+    /// Returns the group of the worst run's failure.
+    pub(super) fn worst_group<'g>(&self, groups: &'g [Group]) -> Option<&'g Group> {
+        let failure = self.worst()?.failure.as_ref()?;
+        groups.iter().find(|group| group.law == failure.law && group.signature == failure.signature)
+    }
+
     /// Describes the gates that runs missed besides the failure that they are listed under.
     fn further_gates(&self) -> Vec<String> {
         let mut gates: BTreeMap<&str, (u64, String)> = BTreeMap::new();
@@ -261,6 +270,7 @@ impl<'a> Impacts<'a> {
     pub(super) fn text(&self) -> String {
         let mut out = self.headline() + "\n";
         rows(&mut out, "Unread", self.unread.iter().skip(self.is_undecided().into()).cloned());
+        rows(&mut out, "Covered", self.covered.clone().filter(|_| self.is_green()));
         let measured = self.measured().count();
         let table = self.table();
         if measured > 0 {

@@ -4,6 +4,7 @@ pub(super) mod args;
 mod causes;
 mod impact;
 mod known_bugs;
+mod minimal;
 mod page;
 mod progress;
 mod provenance;
@@ -24,6 +25,7 @@ use faultline_campaigns::fuzz::guided;
 use faultline_campaigns::fuzz::measured::Measured;
 use faultline_campaigns::fuzz::own;
 use faultline_campaigns::fuzz::own::{Cases, Options};
+use faultline_campaigns::fuzz::reduced;
 use faultline_campaigns::fuzz::scored::ScoredEvent;
 use faultline_campaigns::fuzz::shards;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
@@ -79,11 +81,11 @@ pub(super) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);
     }
-    let session = RefCell::new(Session::new(&args.outputs, &request, &swarm.base, time, *gates)?);
+    let jobs = threads::threads(args.jobs);
+    let session = RefCell::new(Session::new(&args.outputs, &request, &swarm.base, time, *gates, jobs)?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();
-    let jobs = threads::threads(args.jobs);
     let ran = match (&job, spec.strategy) {
         (Some(job), _) => kubernetes::run(job, jobs, &mut session.borrow_mut(), &stop),
         (None, Strategy::Random) => {
@@ -371,7 +373,10 @@ pub(super) fn time_limit(flag: &str, text: &str) -> Result<Duration, Failure> {
 
 /// Prints the first seed's case.
 fn show(spec: &Spec, swarm: &Swarm) -> Result<Exit, Failure> {
-    let configuration = Arc::new(swarm.world(spec.world_of(spec.from)));
+    let config_number = spec.world_of(spec.from);
+    let reduced = reduced::swarm(swarm, Options::of(spec)).filter(|_| !reduced::is_whole(config_number));
+    let swarm = reduced.as_ref().unwrap_or(swarm);
+    let configuration = Arc::new(swarm.world(config_number));
     let case = Cases::new(swarm, Options::of(spec), configuration).case(spec.from);
     let mut out = output::stdout();
     writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile_word())?;

@@ -10,6 +10,7 @@ use faultline_campaigns::fuzz::extent::Extent;
 use faultline_campaigns::fuzz::findings::Group;
 use faultline_campaigns::fuzz::known_bugs::Occurrences;
 use faultline_campaigns::fuzz::memory;
+use faultline_campaigns::fuzz::own::Options;
 use faultline_campaigns::fuzz::scored::ScoredCase;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::summary::Summary;
@@ -21,6 +22,7 @@ use serde_json::json;
 
 use super::impact::{Impacts, SCHEDULE};
 use super::known_bugs;
+use super::minimal::Minimal;
 use super::provenance::Provenance;
 
 /// The contents of a campaign's reports.
@@ -41,6 +43,8 @@ pub(super) struct Report<'a> {
     pub fixes: BTreeMap<u64, Vec<String>>,
     /// The hosts and sites that faults affected, by the same seeds.
     pub extents: BTreeMap<u64, Extent>,
+    /// The worst failure, shrunk.
+    pub minimal: Option<Minimal>,
 }
 
 /// Throughput of this process. Cases finished by an earlier campaign are not counted.
@@ -63,6 +67,27 @@ impl Speed {
 /// Returns the noun for one of the campaign's cases.
 pub(super) fn case_noun(spec: &Spec) -> &'static str {
     if spec.configuration == Configuration::AsWritten { "run" } else { SCHEDULE }
+}
+
+/// Describes in a sentence how far the schedules went; `None` if they reached no state of a cluster.
+pub(super) fn covered(spec: &Spec, summary: &Summary) -> Option<String> {
+    const EFFECTS: [(&str, &str); 4] = [
+        ("leader moved", "moved a leader"),
+        ("controller changed", "changed the controller"),
+        ("ISR shrunk", "shrank an ISR"),
+        ("lossy restart", "lost unflushed data"),
+    ];
+    let mut effects = Vec::new();
+    for (state, effect) in EFFECTS {
+        if let Some((_, count)) = summary.reached.iter().find(|(reached, count)| *reached == state && **count > 0) {
+            effects.push(format!("{count} {effect}"));
+        }
+    }
+    let schedules = match Options::of(spec).fault_budget {
+        Some(budget) => format!("Schedules within the budget {budget}"),
+        None => "Schedules without a fault budget".to_owned(),
+    };
+    (!effects.is_empty()).then(|| format!("{schedules}: {}.", effects.join(", ")))
 }
 
 /// Formats the text report. Replay files are in `dir`. The extra text in `more` is printed before the failures.
@@ -143,10 +168,20 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
             let _ = writeln!(out, "  extent  {extent}");
         }
         let _ = writeln!(out, "  repeat  {}", provenance.command(group.smallest));
+        let minimal = report.minimal.as_ref().filter(|minimal| minimal.seed == group.smallest);
         if let Some(file) = group.replay.as_deref() {
             let file = dir.map_or_else(|| file.to_owned(), |dir| dir.join(file).display().to_string());
             let _ = writeln!(out, "  replay  {}", command(["replay", &file]));
-            let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
+            if minimal.is_none_or(|minimal| minimal.is_cut_short) {
+                let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
+            }
+        }
+        if let Some(Minimal { faults, replay, .. }) = minimal {
+            let replay = command(["replay", &replay.to_string_lossy()]);
+            let _ = writeln!(out, "  shrunk  to {}: {replay}", many(faults.len() as u64, "fault"));
+            for fault in faults {
+                let _ = writeln!(out, "          {fault}");
+            }
         }
     }
     let _ = writeln!(out, "campaign fingerprint {:016x}", summary.fingerprint);
@@ -207,6 +242,9 @@ pub(super) fn json(report: &Report<'_>, interrupted: bool, warnings: &[String], 
         "fingerprint": format!("{:016x}", summary.fingerprint),
         "reached": summary.reached,
         "groups": groups,
+        "shrunk": report.minimal.as_ref().map(|Minimal { seed, faults, replay, .. }| {
+            json!({"seed": seed, "faults": faults, "replay": replay.to_string_lossy()})
+        }),
         "allowed": report.results.values().filter(|result| result.allowed.is_some()).count(),
         "known_bugs": known_bugs::json(report),
         "run_now": {

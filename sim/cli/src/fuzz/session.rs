@@ -9,21 +9,23 @@ use std::time::Duration;
 use faultline_campaigns::fuzz::case::NOT_REPRODUCIBLE;
 use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
-use faultline_campaigns::fuzz::own;
+use faultline_campaigns::fuzz::own::{self, Options};
 use faultline_campaigns::fuzz::scored::{ScoredCase, ScoredEvent};
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::{Store, StoreError, keep_scored, open_scored, write_atomically};
 use faultline_campaigns::fuzz::summary::summarise;
-use faultline_campaigns::fuzz::{annotate, junit, known_bugs, shards};
+use faultline_campaigns::fuzz::{annotate, junit, known_bugs, reduced, shards};
 use faultline_record::record::Record;
 use faultline_report::report::answer;
 use faultline_report::report::gates::Gates;
 use faultline_report::rerun::Budget;
 use faultline_scenario::Scenario;
+use faultline_scenario::swarm::Configuration;
 
 use super::args::{Annotate, Outputs};
 use super::causes;
 use super::impact::Impacts;
+use super::minimal::Minimal;
 use super::page;
 use super::progress::Progress;
 use super::provenance::Provenance;
@@ -64,6 +66,8 @@ pub(crate) struct Session {
     limits: Gates,
     /// Whether the coverage states apply, which are those of a cluster.
     has_coverage: bool,
+    /// Number of threads for the reruns of the report.
+    jobs: usize,
 }
 
 impl Session {
@@ -77,6 +81,7 @@ impl Session {
         base: &Scenario,
         time: Option<Duration>,
         limits: Gates,
+        jobs: usize,
     ) -> Result<Self, Failure> {
         let spec = &request.spec;
         let mut repeat = request.repeat.clone();
@@ -148,6 +153,7 @@ impl Session {
             not_simulated: answer::not_simulated(base),
             limits,
             has_coverage: base.has_cluster(),
+            jobs,
         })
     }
 
@@ -273,25 +279,34 @@ impl Session {
         let mut out = output::report(Format::Text);
         let mut impacts = Impacts::new(&self.results, self.limits, report::case_noun(spec), &self.not_simulated);
         impacts.unread = own::unread(spec);
+        impacts.covered = report::covered(spec, &summary);
         if summary.cases > 0 {
             writeln!(out, "{}", impacts.text())?;
         }
         out.flush()?;
+
+        let budget = crate::reruns::budget(Budget::QUICK)?;
+        let rerun = if self.stopped { &[] } else { &summary.groups[..] };
+        // A survey's schedule is the user's own.
+        let shrinks = budget.runs > 0 && spec.configuration != Configuration::AsWritten;
+        let worst = impacts.worst_group(rerun).filter(|_| shrinks);
+        let minimal = worst.map_or(Ok(None), |group| Minimal::of(group, dir, self.jobs)).unwrap_or_else(|failure| {
+            missing.push(failure);
+            None
+        });
+        let base = spec.base().map_err(Failure::Input)?;
+        let reduction = reduced::notice(&base, spec.configuration, Options::of(spec), &seeds);
         let report = Report {
             spec,
             summary: &summary,
             speed: &speed,
             impacts: &impacts,
             provenance: &provenance,
-            notices: self.notices.iter().cloned().chain(provenance.notice()).collect(),
-            causes: causes::of(&summary.groups, &self.results, dir, self.stopped),
-            fixes: causes::fixes(
-                if self.stopped { &[] } else { &summary.groups },
-                &self.limits,
-                crate::reruns::budget(Budget::QUICK)?,
-                dir,
-            ),
-            extents: causes::extents(if self.stopped { &[] } else { &summary.groups }, dir),
+            notices: self.notices.iter().cloned().chain(reduction).chain(provenance.notice()).collect(),
+            causes: causes::of(&summary.groups, &self.results, dir, self.stopped, self.jobs),
+            fixes: causes::fixes(rerun, &self.limits, budget, dir, self.jobs),
+            extents: causes::extents(rerun, dir),
+            minimal,
             results: &self.results,
             known_bugs: known_bugs::count(&self.results),
         };

@@ -8,14 +8,14 @@ use faultline_campaigns::audit::sample::{STAND_IN, light_load};
 use faultline_campaigns::fuzz::own::Options;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::read_spec;
-use faultline_scenario::budget::FaultBudget;
+use faultline_scenario::budget::{FaultBudget, IsrRisks, has_eligible_replicas};
 use faultline_scenario::census::Census;
 use faultline_scenario::swarm::{Configuration, Profile};
 use faultline_scenario::{Scenario, library};
 
 use super::args::{FuzzArgs, StrategyArg};
 use super::{check_applications, generated};
-use crate::{Failure, guests, output};
+use crate::{Failure, gate, guests, output};
 
 pub(super) const GENERATE: &str = "--generate-configuration";
 
@@ -59,6 +59,7 @@ impl Subject {
         options.fault_budget = more.fault_budget.or(options.fault_budget);
         if let Some(budget) = options.fault_budget {
             check_budget(budget, args, profile, &scenario)?;
+            options.accepted = Some(gate::policy().accepted()).filter(|it| !it.is_none()).unwrap_or(options.accepted);
         }
         let keeps = args.keep_configuration || args.keep_schedule || options != Options::default();
         if more.generate_configuration {
@@ -138,7 +139,7 @@ fn check_budget(budget: FaultBudget, args: &FuzzArgs, profile: Profile, scenario
 pub(super) fn notices(spec: &Spec, scenario: &Scenario) -> Vec<String> {
     let options = Options::of(spec);
     let workload = &scenario.workload;
-    let budget = options.fault_budget.map(|budget| format!("fault budget {budget}; larger failures are not tested"));
+    let budget = options.fault_budget.map(|budget| budget_notice(budget, options.accepted, scenario));
     let load = options.light_load.then(|| {
         format!(
             "{} represent the cluster's partition classes, at {} records/s plus bursts; --steady runs the full load",
@@ -158,4 +159,23 @@ pub(super) fn notices(spec: &Spec, scenario: &Scenario) -> Vec<String> {
         ))
     });
     budget.into_iter().chain(load).chain(copies).chain(stand_ins).collect()
+}
+
+/// Describes what a budget leaves out, or how to leave out a loss that the cluster's settings allow.
+fn budget_notice(budget: FaultBudget, accepted: IsrRisks, scenario: &Scenario) -> String {
+    const LAST_COPY: &str = "the loss of the only in-sync replicas";
+    let limit = format!("fault budget {budget}; larger failures are not tested");
+    let risks = IsrRisks::within(budget, scenario);
+    let open = risks.without(accepted);
+    if !open.is_none() {
+        format!("{limit}. The min ISR lets {LAST_COPY} lose records; `--allow {open}` leaves that out")
+    } else if !risks.is_none() {
+        format!("{limit}, nor is {LAST_COPY} (--allow {risks})")
+    } else if !scenario.others.is_empty() {
+        format!("{limit}, nor is {LAST_COPY}")
+    } else if scenario.cluster.has_kafka() && !has_eligible_replicas(&scenario.cluster.kafka) {
+        format!("{limit}, nor is {LAST_COPY}, which only Kafka 4.1 and later survives (KIP-966)")
+    } else {
+        limit
+    }
 }

@@ -48,7 +48,7 @@ impl ShrinkInput {
         Self::new(&file.plan(), Some(file), gates)
     }
 
-    fn new(plan: &Plan, file: Option<ReplayFile>, gates: &Gates) -> Result<Self, Failure> {
+    pub(super) fn new(plan: &Plan, file: Option<ReplayFile>, gates: &Gates) -> Result<Self, Failure> {
         gate::check(gates, &plan.scenario)?;
         let gates = file.as_ref().filter(|_| !gates.is_any()).map_or(*gates, |file| file.gates);
         let what = format!("{} (seed {})", plan.scenario.name, plan.seeds);

@@ -7,14 +7,15 @@ mod report;
 
 use std::io::Write;
 use std::ops::ControlFlow;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::Args;
 use clap::builder::ArgPredicate;
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_campaigns::same_cause::SameCause;
-use faultline_record::shrink::{Budget, Case, Scope, Target, shrink_within};
+use faultline_record::record::RecordedViolation;
+use faultline_record::shrink::{Budget, Case, Scope, Shrunk, Target, Watcher, shrink_within};
 use faultline_record::subject::Subject;
 use faultline_report::plan::Plan;
 use faultline_report::report::causes::label_advice;
@@ -31,6 +32,7 @@ use self::report::{ShrinkReport, when};
 use super::args::Format;
 use super::changes::Changes;
 use super::divergence::Comparison;
+use super::replay_file::ReplayFile;
 use super::stopwatch::Stopwatch;
 use super::{Exit, Failure, campaign, fuzz, gate, guests, output};
 
@@ -129,30 +131,16 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
     if args.format == Format::Text {
         write!(output::report(Format::Text), "{notice}")?;
     }
-    let target = Target {
-        law: violation.law.clone(),
-        // All panics have the same id, even unrelated ones, so always compare their signatures.
-        signature: (args.same_signature || violation.law == PANIC).then(|| violation.signature()),
-        seeds: given.case.seeds,
-    };
     let stop = campaign::interruptible()?;
     let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);
     let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
-    // Any other gate could fail first in a candidate, and hide this one.
     let gate = gate::missed(&outcome).map_err(Failure::Input)?;
-    let subject = SameCause::of(&plan(case), gate, &violation.law);
-    let subject = Guarded(if args.any_cause { subject.with_any_cause() } else { subject });
-    let keeps_cluster = !args.any_cause && failure::is_limit(&violation.law) && case.scenario.has_cluster();
-    let scope = match (more.real_hosts, keeps_cluster) {
-        (true, _) => Scope::RealHosts,
-        (false, true) => Scope::SameCluster,
-        (false, false) => Scope::Everything,
-    };
+    let kept = Kept { signature: args.same_signature, any_cause: args.any_cause, real_hosts: more.real_hosts };
     let progress = Progress::new(&given.what, &when(violation, &case.scenario), !case.scenario.guests.is_empty());
-    let shrunk = shrink_within(scope, &given.case, &target, &subject, &limits, &progress);
+    let shrunk = search(case, violation, gate, kept, &limits, &progress);
     progress.clear();
     let is_interrupted = stop.load(Ordering::Relaxed);
-    let Ok(shrunk) = shrunk else {
+    let Some(shrunk) = shrunk else {
         if is_interrupted {
             return Ok(Exit::Interrupted);
         }
@@ -174,10 +162,62 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
     Ok(if is_interrupted { Exit::Interrupted } else { Exit::Clean })
 }
 
+/// Shrinks a replay file silently and writes the result to `out`. Returns `None` if this build does not repeat its
+/// failure from a scenario file.
+///
+/// # Errors
+/// An output cannot be written.
+pub(crate) fn file(file: ReplayFile, limits: &Budget<'_>, out: &Path) -> Result<Option<Shrunk>, Failure> {
+    let Ok(given) = ShrinkInput::new(&file.plan(), Some(file), &Gates::default()) else { return Ok(None) };
+    let case = &given.case;
+    let Ok(outcome) =
+        Guarded(given.gates).run(&case.scenario, case.seeds, &schedule(case), &mut |_| ControlFlow::Continue(()));
+    let Ok(violation) = given.violation(&outcome) else { return Ok(None) };
+    let gate = gate::missed(&outcome).map_err(Failure::Input)?;
+    let Some(shrunk) = search(case, violation, gate, Kept::default(), limits, &()) else { return Ok(None) };
+    files::write(&given, &shrunk, &gate, out)?;
+    Ok(Some(shrunk))
+}
+
+/// The flags that decide what a smaller case must preserve.
+#[derive(Clone, Copy, Default)]
+struct Kept {
+    signature: bool,
+    any_cause: bool,
+    real_hosts: bool,
+}
+
+/// Searches for a smaller case with the same violation. Returns `None` if the limits end its first run. Only the missed
+/// `gate` applies, since any other could fail first in a candidate and hide it.
+fn search(
+    case: &Case,
+    violation: &RecordedViolation,
+    gate: Gates,
+    kept: Kept,
+    limits: &Budget<'_>,
+    watcher: &dyn Watcher,
+) -> Option<Shrunk> {
+    let target = Target {
+        law: violation.law.clone(),
+        // All panics have the same id, even unrelated ones, so always compare their signatures.
+        signature: (kept.signature || violation.law == PANIC).then(|| violation.signature()),
+        seeds: case.seeds,
+    };
+    let subject = SameCause::of(&plan(case), gate, &violation.law);
+    let subject = Guarded(if kept.any_cause { subject.with_any_cause() } else { subject });
+    let keeps_cluster = !kept.any_cause && failure::is_limit(&violation.law) && case.scenario.has_cluster();
+    let scope = match (kept.real_hosts, keeps_cluster) {
+        (true, _) => Scope::RealHosts,
+        (false, true) => Scope::SameCluster,
+        (false, false) => Scope::Everything,
+    };
+    shrink_within(scope, case, &target, &subject, limits, watcher).ok()
+}
+
 fn plan(case: &Case) -> Plan {
     Plan { scenario: case.scenario.clone().into(), seeds: case.seeds, schedule: schedule(case) }
 }
 
-fn schedule(case: &Case) -> Schedule {
+pub(crate) fn schedule(case: &Case) -> Schedule {
     Schedule::new(case.scenario.faults.clone())
 }

@@ -212,6 +212,11 @@ impl Injector {
         self.faults.push(fault);
     }
 
+    /// Returns the number of faults: past, active and scheduled.
+    pub(crate) fn fault_count(&self) -> usize {
+        self.faults.len()
+    }
+
     /// Gives an active fault a shorter duration, which must end in the future.
     pub(crate) fn shorten(&mut self, index: usize, duration: Span) {
         self.faults[index].duration = duration;

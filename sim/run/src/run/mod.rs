@@ -621,6 +621,30 @@ pub fn with_patched_upgrades(mut run: Run, bugs: &[Defect]) -> Run {
     run
 }
 
+/// Gives a run the faults that `case` has beyond its own, and the case's fault phase. The run then continues like a
+/// fresh run of the case, provided that the new faults' bursts begin in the future and after the earlier bursts.
+///
+/// # Panics
+/// If a new fault begins in the past.
+pub fn extend_schedule(run: &mut Run, case: &Case) {
+    let start = run.start();
+    let added = Schedule { faults: case.schedule.faults[run.injector.fault_count()..].to_vec() };
+    for fault in &added.faults {
+        assert!(start + fault.at > run.now(), "an added fault must begin in the future");
+        run.injector.add(fault.clone());
+    }
+    for (sender, later) in run.bursts.iter_mut().zip(bursts(&run.clusters, &added, start, start)) {
+        sender.append(later);
+    }
+    run.clusters.set_schedule(&case.schedule);
+
+    run.scenario = case.scenario.clone();
+    run.faults_end = run.injector.end().max(start + case.scenario.phases.faults);
+    if run.phase == Phase::Faults {
+        run.next_phase_check = run.faults_end;
+    }
+}
+
 /// Returns whether every cluster has recovered from all faults so far.
 pub fn has_caught_up(run: &Run) -> bool {
     run.clusters.all().iter().all(|cluster| checker::has_caught_up(&cluster.run_checker, run.now()))

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::Scenario;
 use faultline_scenario::census::CensusTopic;
 use faultline_scenario::cluster::Broker;
-use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::reduce::Removal;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::config::BrokerConfig;
@@ -13,42 +12,63 @@ use faultline_types::kafka::config::BrokerConfig;
 use super::Representative;
 use crate::audit::analysis::Analysis;
 use crate::audit::classes::Member;
+use crate::audit::failure::site_of;
+use crate::audit::layout::Layout;
 use crate::audit::servers::set_racks;
 use crate::audit::subject::Subject;
 
 /// Number of brokers up to which all are simulated.
 const SMALL: usize = 9;
 /// Fewest brokers that are kept of each kind, so that a leader can also move within its site.
-const MIN_KEPT: usize = 2;
+pub(super) const MIN_KEPT: usize = 2;
 
 /// Returns the cluster with fewer brokers, and moves the representatives' replicas to equivalent ones.
 pub(super) fn reduce(subject: &Subject, analysis: &Analysis, chosen: &mut [Representative]) -> Scenario {
     let real = &subject.scenario;
-    let mut scenario = real.clone();
-    if analysis.layout.brokers.len() > SMALL {
-        let mut dropped = BTreeSet::new();
-        for mut kind in kinds(subject, analysis) {
-            let on_kind = |(_, member): &Representative| member.replicas.iter().filter(|id| kind.contains(id)).count();
-            let voters = kind.iter().filter(|id| real.cluster.kafka.is_controller(**id)).count();
-            let count = chosen.iter().map(on_kind).fold(MIN_KEPT.max(voters), usize::max).min(kind.len());
-            kind.sort_by_key(|id| !real.cluster.kafka.is_controller(*id));
-            let rest = kind.split_off(count);
-            for (_, member) in &mut *chosen {
-                kind.rotate_left(1);
-                let free: Vec<BrokerId> = kind.iter().copied().filter(|id| !member.replicas.contains(id)).collect();
-                member.replicas.iter_mut().filter(|id| rest.contains(id)).zip(free).for_each(|(id, new)| *id = new);
-            }
-            dropped.extend(rest);
+    let mut partitions: Vec<&mut Vec<BrokerId>> = chosen.iter_mut().map(|(_, member)| &mut member.replicas).collect();
+    let dropped = vacate(real, &BTreeSet::new(), MIN_KEPT, &mut partitions);
+    without(real, &analysis.layout, &dropped)
+}
+
+/// Moves the replicas of `partitions` to a few brokers of each kind, and returns the others. Voters and the `pinned`
+/// brokers stay, and so do at least `min_kept` of each kind.
+pub(super) fn vacate(
+    cluster: &Scenario,
+    pinned: &BTreeSet<BrokerId>,
+    min_kept: usize,
+    partitions: &mut [&mut Vec<BrokerId>],
+) -> BTreeSet<BrokerId> {
+    let mut dropped = BTreeSet::new();
+    if cluster.cluster.kafka.initial_brokers().count() <= SMALL {
+        return dropped;
+    }
+    let stays = |id: &BrokerId| cluster.cluster.kafka.is_controller(*id) || pinned.contains(id);
+    for mut kind in kinds(cluster) {
+        let on_kind = partitions.iter().map(|replicas| replicas.iter().filter(|id| kind.contains(id)).count());
+        let staying = kind.iter().filter(|id| stays(id)).count();
+        let count = on_kind.fold(min_kept.max(staying), usize::max).min(kind.len());
+        kind.sort_by_key(|id| !stays(id));
+        let rest = kind.split_off(count);
+        for replicas in &mut *partitions {
+            kind.rotate_left(1);
+            let free: Vec<BrokerId> = kind.iter().copied().filter(|id| !replicas.contains(id)).collect();
+            replicas.iter_mut().filter(|id| rest.contains(id)).zip(free).for_each(|(id, new)| *id = new);
         }
-        let deployment = real.deployment();
-        let processes = deployment
-            .own()
-            .filter(|it| matches!(it.kind, ProcessKind::Broker { broker } if dropped.contains(&broker)));
-        let removal = Removal { processes: processes.map(|process| process.id).collect(), ..Removal::default() };
-        scenario = real.without(&removal).unwrap_or(scenario);
+        dropped.extend(rest);
+    }
+    dropped
+}
+
+/// Returns the cluster without the `dropped` brokers. `layout` is that of the whole cluster.
+pub(super) fn without(cluster: &Scenario, layout: &Layout, dropped: &BTreeSet<BrokerId>) -> Scenario {
+    let mut scenario = cluster.clone();
+    if !dropped.is_empty() {
+        let deployment = cluster.deployment();
+        let processes = dropped.iter().filter_map(|id| deployment.broker(*id)).collect();
+        scenario = cluster.without(&Removal { processes, ..Removal::default() }).unwrap_or(scenario);
     }
     // The representatives have explicit replicas. Racks keep the coordinators' topics from being weaker than the real ones.
-    if !analysis.layout.is_rack_aware() && analysis.layout.sites.len() > 1 {
+    if !layout.is_rack_aware() && layout.sites.len() > 1 {
         set_racks(&mut scenario);
     }
     scenario
@@ -82,13 +102,13 @@ pub(super) fn spread_leaders(
 }
 
 /// Groups the brokers that differ only in their id and rack.
-fn kinds(subject: &Subject, analysis: &Analysis) -> impl Iterator<Item = Vec<BrokerId>> {
+fn kinds(cluster: &Scenario) -> impl Iterator<Item = Vec<BrokerId>> {
     let key = |broker: &Broker| {
         let config = BrokerConfig { broker_id: 0, rack: None, ..broker.config.clone() };
-        (analysis.layout.brokers[&broker.id], BTreeSet::from_iter(broker.zookeeper_connect.clone()), config.values())
+        (site_of(cluster, broker.host), BTreeSet::from_iter(broker.zookeeper_connect.clone()), config.values())
     };
     let mut kinds: BTreeMap<_, Vec<BrokerId>> = BTreeMap::new();
-    for broker in subject.scenario.cluster.kafka.initial_brokers() {
+    for broker in cluster.cluster.kafka.initial_brokers() {
         kinds.entry(key(broker)).or_default().push(broker.id);
     }
     kinds.into_values()

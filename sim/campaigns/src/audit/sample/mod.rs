@@ -12,7 +12,7 @@ use faultline_scenario::workload::TopicSpec;
 use faultline_types::id::{Topic, TopicPartition};
 use faultline_types::kafka::dynamic_config::MIN_ISR;
 
-pub use self::light::light_load;
+pub use self::light::{light_load, with_fewer_brokers};
 use super::Goal;
 use super::analysis::Analysis;
 use super::classes::Member;
