@@ -242,7 +242,7 @@ pub fn failure(plan: &Plan, dir: &Path, commands: &[(&'static str, &str)]) -> Op
     });
     let (invariant, ..) = finished.judgement.first_broken(finished.outcome.ended)?;
     let page = page::with_reruns(collector, &finished, |result, _| {
-        _ = advice::complete(plan, &finished, result, Budget::QUICK)
+        _ = advice::complete(plan, &finished, result, Budget::QUICK);
     });
     let name = &plan.scenario.name;
     let file = |extension: &str| dir.join(format!("{name}-{seed}.{extension}"));

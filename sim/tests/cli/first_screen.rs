@@ -36,6 +36,7 @@ fn a_passing_run_states_the_consequence_the_fault_and_one_cause() {
     assert!(block[0].starts_with("PASS  Nothing was lost, but writes stalled for up to "), "{report}");
     assert!(block[0].ends_with(" when broker2 was killed."), "{report}");
     assert!(block[1].starts_with("  Why ") && block[1].contains("zookeeper.session.timeout.ms"), "{report}");
+    assert!(report.contains("\nwrites     availability "), "{report}");
     assert!(block.len() == 3 && report.lines().count() <= 30 && !report.contains(" f0 "), "{report}");
 }
 

@@ -3,6 +3,7 @@
 //! Each thread takes one generated configuration, warms it up, and forks it for each of its seeds. A case's
 //! result depends only on its seed; the threads affect only the order in which results arrive.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -12,7 +13,7 @@ use faultline_record::record::Record;
 use faultline_scenario::swarm::Swarm;
 use faultline_types::observation::Observed;
 
-use super::case::{CaseResult, Runner};
+use super::case::{self, CaseResult, Runner};
 use super::own::{Cases, Options};
 use super::scored::{ScoredCase, ScoredEvent};
 use super::spec::Spec;
@@ -121,13 +122,16 @@ fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sen
         tracing::debug!(configuration = config_number, "warming up");
         let swarm = work.reduced.as_ref().filter(|_| !reduced::is_whole(config_number)).unwrap_or(swarm);
         let scenario = Arc::new(swarm.world(config_number));
-        let started = runner.start_up(&scenario, config_number, &mut |_: &Observed| {});
-        let mut cases = Cases::new(swarm, Options::of(work.spec), scenario);
+        let started = LazyCell::new(|| runner.start_up(&scenario, config_number, &mut |_: &Observed| {}));
+        let mut cases = Cases::new(swarm, Options::of(work.spec), scenario.clone());
         for seed in seeds {
             if work.stop.load(Ordering::Relaxed) {
                 return;
             }
-            let result = cases.run(runner, &started, seed);
+            // A runner without gates is a caller's own, which needs the whole schedule in advance.
+            let result = runner.gates().and_then(|gates| cases.run_incidents(seed, gates)).unwrap_or_else(|| {
+                case::run_scored(runner, &*started, seed, &cases.case(seed), &mut |_: &Observed| {})
+            });
             if sender.send(triage::complete(runner, result)).is_err() {
                 // The receiver is gone because a result could not be written.
                 return;

@@ -3,7 +3,6 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::impact::Recorder;
 use faultline_engine::kernel::Observer;
 use faultline_record::record::{Checkpoint, Outcome, Record};
 use faultline_record::subject::Subject;
@@ -124,21 +123,6 @@ pub trait Runner: Sync {
     fn gates(&self) -> Option<&Gates> {
         None
     }
-
-    /// Returns the state from which a case can run while its schedule grows; `None` if it needs the whole schedule.
-    #[doc(hidden)]
-    fn warm_up<'a>(&self, _warmed_up: &'a Self::World) -> Option<WarmUp<'a>> {
-        None
-    }
-}
-
-/// A run at the end of its warm-up, with what a runner has kept of it.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug)]
-pub struct WarmUp<'a> {
-    pub(super) run: &'a Run,
-    pub(super) checkpoints: &'a [Checkpoint],
-    pub(super) recorder: Option<&'a Recorder>,
 }
 
 /// Warms up each configuration once and forks it for each of its seeds.
@@ -147,7 +131,7 @@ pub struct Forks;
 
 /// A run at the end of its warm-up; `None` if the warm-up failed.
 #[derive(Debug)]
-pub struct StartedUp(Option<(Run, Vec<Checkpoint>)>);
+pub struct StartedUp(pub(super) Option<(Run, Vec<Checkpoint>)>);
 
 impl Runner for Forks {
     type World = StartedUp;
@@ -180,11 +164,6 @@ impl Runner for Forks {
         // The warm-up has already run, so a request to stop is ignored.
         let _ = checkpoints.iter().try_for_each(|checkpoint| on_checkpoint(*checkpoint));
         run.fork_for(case).finish(watcher, on_checkpoint)
-    }
-
-    fn warm_up<'a>(&self, warmed_up: &'a StartedUp) -> Option<WarmUp<'a>> {
-        let (run, checkpoints) = warmed_up.0.as_ref()?;
-        Some(WarmUp { run, checkpoints, recorder: None })
     }
 }
 

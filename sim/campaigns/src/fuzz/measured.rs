@@ -19,7 +19,7 @@ use faultline_types::time::Instant;
 use faultline_types::waits::Inspector;
 use serde::Serialize;
 
-use super::case::{Runner, WarmUp};
+use super::case::Runner;
 
 /// Adds [`Metrics`] to the results of another runner if `enabled` is true. Measuring takes time, so a search that looks
 /// only for violations can turn it off.
@@ -79,10 +79,6 @@ impl<R: Runner> Runner for Measured<R> {
         let finished = self.inner.run(warmed_up, case, &mut Tee(&mut resumed, watcher), on_checkpoint);
         let metrics = RunResult::new(&case.scenario, &finished, resumed.recorder).scorecard();
         (finished, Some(metrics))
-    }
-
-    fn warm_up<'a>(&self, (warmed_up, recorder): &'a Self::World) -> Option<WarmUp<'a>> {
-        Some(WarmUp { recorder: recorder.as_ref(), ..self.inner.warm_up(warmed_up)? })
     }
 }
 

@@ -3,13 +3,12 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_engine::kernel::Observer;
+use faultline_analysis::impact::Recorder;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_record::record::Record;
 use faultline_report::report::gates::Gates;
 use faultline_report::result::RunResult;
 use faultline_run::guard::guard;
-use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::{self, FaultBudget, IsrRisks};
 use faultline_scenario::census::Unread;
@@ -18,8 +17,9 @@ use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
-use super::case::{self, Runner};
+use super::case::{self, Forks, Runner, StartedUp};
 use super::incidents::{Incidents, case_of};
+use super::measured::Measured;
 use super::scored::ScoredCase;
 
 /// Start of the comment that holds the options in a campaign's scenario.
@@ -99,8 +99,8 @@ pub struct Cases<'a> {
     swarm: &'a Swarm,
     options: Options,
     configuration: Arc<Scenario>,
-    /// The warm-up from which [`Self::case`] times recoveries, once it has needed one.
-    warmed_up: Option<Run>,
+    /// The warm-up from which incidents run, once a case has needed it.
+    warmed_up: Option<(StartedUp, Option<Recorder>)>,
 }
 
 impl<'a> Cases<'a> {
@@ -113,47 +113,41 @@ impl<'a> Cases<'a> {
     pub fn case(&mut self, seed: u64) -> Case {
         let configuration = self.configuration.clone();
         let Some(mut incidents) = self.incidents(&configuration, seed) else { return self.unrestricted(seed) };
-        if incidents.has_pending() {
-            let start_up = incidents.case.seeds.start_up;
+        if incidents.has_pending()
+            && let (StartedUp(Some((warmed_up, _))), _) = self.warm_up(incidents.case.seeds.start_up)
+        {
             // A run of the case repeats a panic, and reports it.
-            let _ = guard(|| {
-                let warmed_up = self.warmed_up.get_or_insert_with(|| Run::start_up(configuration.clone(), start_up));
-                if !warmed_up.is_over() {
-                    incidents.unfold(warmed_up, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-                }
-            });
+            let _ = guard(|| incidents.unfold(warmed_up, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())));
         }
         incidents.case
     }
 
-    /// Runs the [case](Self::case) of a seed. The run itself times the incidents, so that none is simulated twice.
-    pub(super) fn run<R: Runner>(
-        &mut self,
-        runner: &R,
-        warmed_up: &R::World,
-        seed: u64,
-    ) -> (Box<ScoredCase>, Option<Box<Record>>) {
+    /// Runs and measures the [case](Self::case) of a seed within a fault budget. The run itself times the incidents, so
+    /// that none is simulated twice. Returns `None` without a budget, or if the warm-up fails.
+    pub(super) fn run_incidents(&mut self, seed: u64, gates: &Gates) -> Option<(Box<ScoredCase>, Option<Box<Record>>)> {
         let configuration = self.configuration.clone();
-        let Some((mut incidents, warm_up)) = self.incidents(&configuration, seed).zip(runner.warm_up(warmed_up)) else {
-            return case::run_scored(runner, warmed_up, seed, &self.case(seed), &mut |_: &Observed| {});
+        let mut incidents = self.incidents(&configuration, seed)?;
+        let (StartedUp(Some((warmed_up, checkpoints))), Some(recorder)) = self.warm_up(incidents.case.seeds.start_up)
+        else {
+            return None;
         };
-        let mut checkpoints = warm_up.checkpoints.to_vec();
+        let (mut checkpoints, mut recorder) = (checkpoints.clone(), recorder.clone());
         let finished = guard(|| {
             let keep = &mut |checkpoint| {
                 checkpoints.push(checkpoint);
                 ControlFlow::Continue(())
             };
-            let mut recorder = warm_up.recorder.cloned();
-            let watcher: &mut dyn Observer = match &mut recorder {
-                Some(recorder) => &mut Inspecting(recorder),
-                None => &mut |_: &Observed| {},
-            };
-            let finished = incidents.unfold(warm_up.run, watcher, keep).finish(watcher, keep);
-            let card =
-                recorder.map(|recorder| RunResult::new(&incidents.case.scenario, &finished, recorder).scorecard());
-            (finished, card)
+            let watcher = &mut Inspecting(&mut recorder);
+            let finished = incidents.unfold(warmed_up, watcher, keep).finish(watcher, keep);
+            let card = RunResult::new(&incidents.case.scenario, &finished, recorder).scorecard();
+            (finished, Some(card))
         });
-        case::score(seed, &incidents.case, finished, checkpoints, runner.gates())
+        Some(case::score(seed, &incidents.case, finished, checkpoints, Some(gates)))
+    }
+
+    fn warm_up(&mut self, seed: u64) -> &(StartedUp, Option<Recorder>) {
+        let runner = Measured { inner: Forks, enabled: true };
+        self.warmed_up.get_or_insert_with(|| runner.start_up(&self.configuration, seed, &mut |_: &Observed| {}))
     }
 
     /// Returns the shortest fault phase. Under a light load, it ends with the last fault.

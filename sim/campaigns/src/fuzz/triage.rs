@@ -19,7 +19,7 @@ use faultline_scenario::swarm::Case;
 use faultline_types::observation::Observed;
 use serde::{Deserialize, Serialize};
 
-use super::case::{Failure, Forks, NOT_REPRODUCIBLE, Runner, WarmUp, run_scored};
+use super::case::{Failure, Forks, NOT_REPRODUCIBLE, Runner, run_scored};
 use super::measured::Measured;
 use super::scored::ScoredCase;
 
@@ -140,9 +140,5 @@ impl<R: Runner> Runner for Gated<R> {
 
     fn gates(&self) -> Option<&Gates> {
         Some(&self.gates)
-    }
-
-    fn warm_up<'a>(&self, warmed_up: &'a Self::World) -> Option<WarmUp<'a>> {
-        self.inner.warm_up(warmed_up)
     }
 }

@@ -105,7 +105,7 @@ impl Gates {
         if self.fail_on_no_recovery && more.marks.has(Mark::NoRecovery) {
             // Only a loss is graver. An outage follows from it.
             let place = exceeded.iter().take_while(|(flag, _)| *flag == "--max-lost").count();
-            let text = format!("the cluster did not recover (limit: --deny not-recovered)");
+            let text = "the cluster did not recover (limit: --deny not-recovered)".to_owned();
             exceeded.insert(place, (FAIL_ON_NO_RECOVERY, text));
         }
         if let Some(maximum) = self.max_read_outage {

@@ -18,7 +18,7 @@ use super::effects::outage;
 use super::incidents::{self, Incident};
 use super::marks::Mark;
 use super::verdict::{self, rows};
-use super::{causes, failure, violations};
+use super::{applications, causes, failure, numbers, violations};
 use crate::plan::Plan;
 use crate::rerun::allowance::LOSSES_BY_SETTINGS;
 use crate::result::{Finding, Kind, RunResult};
@@ -190,7 +190,7 @@ impl<'a> Summary<'a> {
         out
     }
 
-    /// Formats the first fix, or the checks of a run that needs none.
+    /// Formats the first fix, or the checks of a run that needs none, and the real clients of a session.
     pub fn closing(&self, result: &RunResult) -> String {
         let mut out = String::new();
         if result.status() == Status::Pass {
@@ -206,10 +206,10 @@ impl<'a> Summary<'a> {
         }
         let fix = fixes.first().map(|fix| if result.fixes.contains(fix) { brief(fix) } else { fix.clone() });
         rows(&mut out, "Fix", fix);
-        out
+        out + &applications::text(&result.impact, false)
     }
 
-    /// Formats the faults that began, and what was not simulated.
+    /// Formats the faults that began, the availability of writes, and what was not simulated.
     pub fn faults(&self, result: &RunResult) -> String {
         let mut out = String::new();
         for (index, incident) in self.incidents.iter().take(MAX_LISTED).enumerate() {
@@ -221,6 +221,10 @@ impl<'a> Summary<'a> {
             0 if result.impact.steps.is_empty() => out.push_str("faults     none\n"),
             0..=MAX_LISTED => {}
             all => drop(writeln!(out, "{:<10} and {} more", "", all - MAX_LISTED)),
+        }
+        if let Some(share) = result.impact.availability_ppm {
+            let _ =
+                writeln!(out, "{:<10} availability {} (acknowledged within 1 s)", "writes", numbers::percent(share));
         }
         for gap in &result.not_simulated {
             let _ = writeln!(out, "limit      not simulated: {gap}");
