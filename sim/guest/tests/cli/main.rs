@@ -113,7 +113,7 @@ fn with_a_cluster_the_tables_show_both() {
     let here = Directory::new();
     assert_has(&here.run(0, "survey kafka.yaml --seeds 0..1 --max-outage 15s"), &["ping outage", "lost records"]);
     assert_has(&here.run(0, "fuzz kafka.yaml --seeds 0..1"), &["ping outage", "lost records"]);
-    assert_has(&here.run(1, "run kafka.yaml --max-lost 0"), &["no record was sent"]);
+    assert_has(&here.run(1, "run kafka.yaml --max-lost 0"), &["No record was sent"]);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn gates_apply_to_operations_and_fail_if_there_are_none() {
         assert_has(&here.run(2, &format!("{command} --max-lost 0")), &["has no Kafka cluster"]);
     }
     for gate in ["--max-outage 1h", "--min-availability 0%"] {
-        assert_has(&here.run(1, &format!("run idle.yaml {gate}")), &["no guest reported an operation"]);
+        assert_has(&here.run(1, &format!("run idle.yaml {gate}")), &["No guest reported an operation"]);
     }
 }
 

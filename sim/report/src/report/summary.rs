@@ -337,7 +337,8 @@ impl<'a> Summary<'a> {
     /// Capitalises the first word, unless it is a name.
     fn capitalised(&self, text: &str) -> String {
         let word = text.split([' ', ':', ',']).next().unwrap_or_default();
-        let is_name = self.plan.scenario.deployment().named(word).is_some();
+        let is_metric = self.finished.judgement.guests.as_ref().is_some_and(|guests| guests.metrics.contains_key(word));
+        let is_name = is_metric || self.plan.scenario.deployment().named(word).is_some();
         let mut text = text.to_owned();
         if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase()) && !is_name {
             text[..1].make_ascii_uppercase();
