@@ -19,7 +19,7 @@ pub const KNOWN_BUGS: &str = "known-bugs";
 /// The id that stands for every warning of a run.
 pub const DEGRADED: &str = "degraded";
 
-/// What a command examines.
+/// The subject of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
     /// Simulated runs.

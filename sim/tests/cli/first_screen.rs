@@ -84,3 +84,10 @@ fn a_cause_about_one_producer_does_not_hide_the_others_or_a_lost_quorum() {
     let report = assert_exit(&sim_line(test_dir().path(), "--seed 97105 --topics 2 --rate 20"), 0);
     assert!(report.contains("Other producers stalled too. The voters also lost their quorum"), "{report}");
 }
+
+#[test]
+fn aborted_transactions_get_their_own_cause() {
+    let report = assert_exit(&sim_line(test_dir().path(), "run exactly-once-pipeline --seed 9"), 0);
+    let why = report.lines().find(|line| line.starts_with("  Why ")).unwrap();
+    assert!(why.contains("ILLEGAL_GENERATION"), "{report}");
+}

@@ -86,7 +86,7 @@ impl fmt::Display for IsrRisks {
     }
 }
 
-/// Returns whether a cluster can elect a replica that left the ISR while the high watermark stood still (KIP-966).
+/// Returns whether a cluster can elect a replica that left the ISR while the high watermark was stalled (KIP-966).
 pub fn has_eligible_replicas(kafka: &Kafka) -> bool {
     kafka.is_kraft() && kafka.kraft_release().rules().eligible_replicas
 }

@@ -270,6 +270,10 @@ impl<'a> Summary<'a> {
             Some(missed) if fails(first) => failure::symptom(&missed.law, &self.plan.scenario, result),
             _ => causes::symptom(first, &result.impact, result.findings()),
         };
+        let symptom = match first.kind {
+            Kind::AbortedTransactions | Kind::UnknownTransactions => Some(Symptom::FailedTransactions),
+            _ => symptom,
+        };
         // Sends fail because of a stall, whose cause leads to the fault.
         let is_of_stall = symptom == Some(Symptom::FailedSends) && result.impact.worst_stall().is_some();
         let symptom = if is_of_stall { Some(Symptom::WriteOutage) } else { symptom };
