@@ -289,6 +289,10 @@ impl<'a> Summary<'a> {
         if lead.covers == [Kind::NoOutage] || is_premise(lead.covers[0]) {
             return None;
         }
+        // The cause of another symptom would be a guess. A failed check has no symptom of its own.
+        if lead.symptom.is_none() && !is_check(lead.covers[0]) {
+            return None;
+        }
         let mut all = result.causes.iter().chain(&result.minor_causes);
         all.find(|cause| Some(cause.explains) == lead.symptom).or(result.causes.first()).cloned()
     }
