@@ -210,3 +210,90 @@ fn a_transform_need_not_write_while_an_allowed_loss_blocks_its_input() {
     let finished = passing(include_str!("data/false-alarms/transform-without-offsets.yaml"), 150_634, 1_205_076);
     assert!(is_allowed(&finished, "L-PRODUCE"));
 }
+
+#[test]
+fn a_broker_refuses_a_transactional_batch_that_arrived_before_it_led() {
+    let finished = passing(include_str!("data/false-alarms/batch-before-leadership.yaml"), 61, 491);
+    assert!(!is_allowed(&finished, "T-NO-ORPHAN"));
+}
+
+#[test]
+fn a_permanent_loss_may_leave_no_controller() {
+    let only_broker = passing(include_str!("data/false-alarms/only-broker-lost.yaml"), 73, 584);
+    assert!(is_allowed(&only_broker, "L-ONE-CONTROLLER"));
+    let removal = passing(include_str!("data/false-alarms/pending-removal-without-majority.yaml"), 2_653, 21_231);
+    assert!(is_allowed(&removal, "L-ONE-CONTROLLER"));
+}
+
+#[test]
+fn a_deposed_leader_without_a_successor_may_keep_its_isr_change() {
+    let finished = passing(include_str!("data/false-alarms/isr-change-without-successor.yaml"), 22, 183);
+    assert!(is_allowed(&finished, "L-ISR-CHANGE-RESOLVED"));
+}
+
+#[test]
+fn a_cooperative_member_may_revoke_and_regain_a_recreated_topic() {
+    let all = observed(include_str!("data/false-alarms/recreated-topic-regained.yaml"), 61, 491);
+    assert!(all.iter().any(|seen| matches!(seen.what, Observation::Revoked { lost: false, .. })));
+}
+
+#[test]
+fn a_partition_whose_records_of_a_producer_have_expired_may_reorder_its_retries() {
+    let finished = passing(include_str!("data/false-alarms/expired-producer.yaml"), 1_270, 10_162);
+    assert!(is_allowed(&finished, "I-ORDER"));
+}
+
+#[test]
+fn no_invariant_misses_a_record_that_retention_has_deleted() {
+    for (text, seed) in [
+        (include_str!("data/false-alarms/expired-divergence.yaml"), 349),
+        (include_str!("data/false-alarms/expired-input.yaml"), 700_473),
+        (include_str!("data/false-alarms/expired-replacement.yaml"), 10_962),
+        (include_str!("data/false-alarms/nothing-left-to-read.yaml"), 10_669),
+        (include_str!("data/false-alarms/overtaken-position.yaml"), 20_965),
+        (include_str!("data/false-alarms/restarted-beyond-committed-log.yaml"), 20_394),
+    ] {
+        let all = observed(text, seed / 8, seed);
+        assert!(all.iter().any(|seen| matches!(seen.what, Observation::LogStart { .. })), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_transform_owes_no_output_for_a_compacted_input() {
+    let finished = passing(include_str!("data/false-alarms/compacted-input.yaml"), 87_541, 700_328);
+    let checks = |name| finished.judgement.reports.iter().find(|report| report.name == name).unwrap().judged;
+    assert!(checks("T-EXACTLY-ONCE") > 0 && checks("R-COMPACT-EQUAL") > 0);
+}
+
+#[test]
+fn a_lost_disk_or_host_allows_what_follows_from_it() {
+    for (text, seed, invariant) in [
+        (include_str!("data/false-alarms/removal-after-lost-disk.yaml"), 200_752, "L-ONE-CONTROLLER"),
+        (include_str!("data/false-alarms/lost-disk-and-lost-voter.yaml"), 200_813, "L-ONE-CONTROLLER"),
+        (include_str!("data/false-alarms/stale-end-offset.yaml"), 202_253, "L-PRODUCE"),
+        (include_str!("data/false-alarms/acknowledged-without-successor.yaml"), 203_108, "R-NO-GLOBAL-LOSS"),
+        (include_str!("data/false-alarms/forgotten-leader.yaml"), 100_302, "R-ONE-ACTING-LEADER"),
+        (include_str!("data/false-alarms/expired-open-transaction.yaml"), 201_806, "L-TXN-RESOLVED"),
+    ] {
+        assert!(is_allowed(&passing(text, seed / 8, seed), invariant), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_cluster_recovers_from_late_and_queued_events() {
+    for (text, seed) in [
+        (include_str!("data/false-alarms/queued-broker-failure.yaml"), 102_317),
+        (include_str!("data/false-alarms/late-update-of-deleted-topic.yaml"), 102_422),
+    ] {
+        assert!(passing(text, seed / 8, seed).judgement.recovery.is_some(), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_producer_without_a_delivery_timeout_gets_a_new_epoch_for_a_recreated_topic() {
+    let all = observed(include_str!("data/false-alarms/renumbered-for-recreated-topic.yaml"), 25_592, 204_743);
+    let recreated = all[0].at + Span::from_secs(60);
+    let is_written =
+        |seen: &Observed| matches!(seen.what, Observation::SendOk { partition, .. } if partition.partition == 1);
+    assert!(all.iter().any(|seen| seen.at > recreated && is_written(seen)));
+}

@@ -411,12 +411,12 @@ impl Permit {
                 "known hazard: a broker stored a property in ZooKeeper and failed before it wrote the change notification"
             }
             Self::UnknownProducer => {
-                "known hazard: once a partition has a record, it accepts any first sequence number from another \
-                 producer, so that producer's retries can reorder or duplicate records (KIP-360, KAFKA-15591)"
+                "known hazard: a partition accepts any sequence number from a producer that has no record in it, so \
+                 that producer's retries can reorder or duplicate records (KIP-360, KAFKA-15591)"
             }
             Self::NoWriteIsolation => "by design: Kafka interleaves the records of concurrent transactions (G0)",
             Self::TopicDeletedInTransaction => {
-                "a topic that transactions use was deleted, with their records and markers"
+                "records or markers that transactions use were deleted, with their topic or by retention"
             }
             Self::InstanceIdTaken => {
                 "known hazard: a static member failed because its coordinator still had another member id for its \

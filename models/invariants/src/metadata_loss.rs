@@ -21,7 +21,9 @@ impl Invariant {
     pub(super) fn is_voided_by(self, forgotten: LostTransactions) -> bool {
         match self {
             Self::HonestZxid | Self::ZkQuorum | Self::WriteResolved => false,
-            Self::NoFencedInIsr | Self::UncleanExclusion => forgotten == LostTransactions::Kafkas,
+            Self::NoFencedInIsr | Self::UncleanExclusion | Self::OneActingLeader => {
+                forgotten == LostTransactions::Kafkas
+            }
             _ => match Family::of(self) {
                 Family::ZooKeeper => true,
                 Family::Clients | Family::Replicas => false,

@@ -536,6 +536,7 @@ impl InvariantChecker {
                 }
                 if *cause == DownCause::DiskLost && broker.is_none() {
                     self.quorum.on_disk_lost(process, self.seen.roster.node(process));
+                    self.assess_survivors(at);
                     self.check_log.set_leaderless(self.quorum.is_lost());
                 }
                 self.seen.processes.on_down(process, broker);

@@ -78,7 +78,7 @@ impl InvariantChecker {
         self.deadline.on_backlog(&views.roster.config, now, || {
             [self.fully_replicated.backlog(views), self.groups.backlog(views)]
         });
-        self.fully_replicated.look(views);
+        self.fully_replicated.look(&self.records, views);
         self.required(waits)
     }
 

@@ -209,7 +209,7 @@ impl InvariantChecker {
                     self.transactions.on_offsets_expired(&expired.group);
                 }
                 if let Observation::CommitAccepted { group, offsets, base_offset, .. } = &observed.what {
-                    self.transactions.on_plain_commit(group, offsets, *base_offset);
+                    self.transactions.on_plain_commit(group, offsets, *base_offset, self.seen.views(at, process));
                 }
                 self.groups.observe(&observed.what, self.seen.views(at, process), &mut self.check_log);
             }

@@ -96,7 +96,19 @@ impl InvariantChecker {
             let others = voters_of(!is_kraft);
             others.iter().filter(|voter| !assessment.lost.contains(voter)).count() > others.len() / 2
         };
-        permanent.has_quorum = assessment.has_quorum && (!needs_both || has_other());
+        // A change of voters takes effect before it commits, so it can leave the survivors without a majority. So can a
+        // lost disk.
+        let has_pending_quorum = || {
+            let processes = (0..).map(ProcessId).zip(&roster.config.processes);
+            let is_pending = |kind| matches!(kind, ProcessKind::Controller(node) if self.quorum.is_pending_voter(node));
+            let pending: Vec<ProcessId> = processes.filter(|(_, it)| is_pending(it.kind)).map(|(id, _)| id).collect();
+            let has_lost_vote = |voter: &ProcessId| roster.node(*voter).is_some_and(|it| self.quorum.has_lost_vote(it));
+            let mut voting = permanent.survivors.clone();
+            voting.add(Damage::Stopped(pending.iter().copied().filter(has_lost_vote).collect()));
+            voting.assess(&roster.config, &pending).has_quorum
+        };
+        let has_quorum = assessment.has_quorum && (!is_kraft || has_pending_quorum());
+        permanent.has_quorum = has_quorum && (!needs_both || has_other());
         permanent.voters = voters;
         Arc::make_mut(&mut self.seen.roster).lost = assessment.lost;
         let views = self.seen.views(now, OBSERVER);

@@ -12,6 +12,7 @@ impl InvariantChecker {
         let (at, process) = (observed.at, observed.process);
         if let Observation::QuorumVoterChange { change, end } = observed.what {
             self.quorum.on_voter_change(change, end);
+            self.assess_survivors(at);
             return self.check_log.set_leaderless(self.quorum.is_lost());
         }
         if let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what {
@@ -39,6 +40,7 @@ impl InvariantChecker {
     fn on_metadata_committed(&mut self, base_offset: u64, epoch: i32, records: &[Record], observed: &Observed) {
         if records.iter().any(Record::is_control) {
             self.quorum.on_committed(base_offset, records);
+            self.assess_survivors(observed.at);
             self.check_log.set_leaderless(self.quorum.is_lost());
         }
         if !self.on_batch_in_migration(base_offset, epoch, records, observed) {

@@ -125,7 +125,10 @@ impl Consume {
                 let probe = self.probes[partition].filter(|(at, _)| read_to >= target && *at + delivery < views.at);
                 let probe = probe.map(|(at, end)| (at, next_goal.map_or(end, |(_, next)| next)));
                 let (since, goal) = probe.map_or((*since, target), |(at, end)| (at, end.min(committed)));
-                if read_to < goal && subscriptions.includes(group, partition, views) {
+                // Retention can delete all that is left to read. A consumer then moves on without a poll.
+                let is_empty =
+                    views.logs.committed(partition).log_start() >= self.acknowledged[partition].min(committed);
+                if read_to < goal && !is_empty && subscriptions.includes(group, partition, views) {
                     all.push(Shortfall { group, partition, since, read_to, goal });
                 }
             }

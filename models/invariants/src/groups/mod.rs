@@ -114,7 +114,7 @@ impl GroupInvariants {
     /// Records that a partition was added or deleted.
     pub(super) fn on_partition_changed(&mut self, partition: TopicPartition, at: Instant) {
         self.group_stable.on_partition_changed(partition, at);
-        self.sticky.on_change();
+        self.sticky.on_partition_changed();
     }
 
     /// Returns the group of a consumer.
@@ -169,7 +169,7 @@ impl GroupInvariants {
         let name = views.roster.name(partition);
         self.group_no_loss.on_poll(group, partition, previous_offset.unwrap_or(base_offset).min(base_offset), end);
         self.overlap_bound.on_poll(group, name, views, check_log);
-        self.revoke_committed.on_poll(views.process, end - base_offset);
+        self.revoke_committed.on_poll(views.process, partition, base_offset..end);
         self.consume.on_poll(group, partition, end, views);
     }
 

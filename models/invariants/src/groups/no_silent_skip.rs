@@ -137,6 +137,8 @@ impl NoSilentSkip {
         if let (Some(last), Some(log_predecessor)) = (before.last, read.predecessor(partition, views))
             && offset == expected
             && last != log_predecessor
+            // Retention has deleted the replacement, and with it the epoch by which the consumer could have noticed.
+            && !views.logs.committed(partition).is_below_start(offset - 1)
         {
             let permit =
                 views.roster.config.blind_consumers.contains(&views.process).then_some(Permit::NoTruncationCheck);

@@ -1,6 +1,8 @@
 //! G-REVOKE-COMMITTED: an eager member with auto-commit reads nothing between its last commit and the revocation that
 //! waits for it. A rebalance without failures therefore causes no duplicates.
 
+use std::ops::Range;
+
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::group::config::Rebalancing;
@@ -23,6 +25,8 @@ struct LastCommit {
     succeeded: Option<Instant>,
     /// Number of records read since it was sent.
     read: u64,
+    /// The partition of the last of them, and the offset after it.
+    position: Option<(usize, u64)>,
 }
 
 impl RevokeCommitted {
@@ -39,7 +43,11 @@ impl RevokeCommitted {
                     .group(group)
                     .is_some_and(|it| it.auto_commit && it.rebalancing == Rebalancing::Eager);
                 let commit = self.commits.remove(&views.process).filter(|it| applies && it.succeeded == Some(views.at));
-                let Some(LastCommit { read, .. }) = commit else { return };
+                let Some(LastCommit { read, position, .. }) = commit else { return };
+                // A member whose position retention has overtaken has nothing to commit before it revokes.
+                if position.is_some_and(|(partition, next)| views.logs.committed(partition).is_below_start(next)) {
+                    return;
+                }
                 check_log.record_checks(Invariant::RevokeCommitted, 1);
                 if read > 0 {
                     check_log.record_violation(Invariant::RevokeCommitted, None, views.at, views.process, || {
@@ -55,7 +63,10 @@ impl RevokeCommitted {
         }
     }
 
-    pub(super) fn on_poll(&mut self, process: ProcessId, records: u64) {
-        self.commits.entry(process).and_modify(|commit| commit.read += records);
+    pub(super) fn on_poll(&mut self, process: ProcessId, partition: usize, offsets: Range<u64>) {
+        if let Some(commit) = self.commits.get_mut(&process) {
+            commit.read += offsets.end - offsets.start;
+            commit.position = Some((partition, offsets.end));
+        }
     }
 }

@@ -38,6 +38,14 @@ struct Known {
     returned_at: Option<Instant>,
 }
 
+/// Returns whether the assignment's topics have gained or lost a partition.
+fn is_outdated(assignment: &Assignment, views: Views<'_>) -> bool {
+    let assigned: ChunkedSet<TopicPartition> = assignment.values().flat_map(|it| it.iter().copied()).collect();
+    let live = views.store.live_partitions().map(|partition| views.roster.name(partition));
+    // An empty assignment was made while the topics did not exist.
+    assigned.is_empty() || assigned != live.filter(|name| assigned.iter().any(|it| it.topic == name.topic)).collect()
+}
+
 impl StaticMembers {
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
@@ -47,10 +55,13 @@ impl StaticMembers {
             Observation::GroupState { partition, group, state, generation, .. } => {
                 let known = self.known(group, views);
                 known.partition = Some(*partition);
-                known.stable.take_if(|(stable, _)| *state == GroupState::PreparingRebalance || stable != generation);
+                let ended = known
+                    .stable
+                    .take_if(|(stable, _)| *state == GroupState::PreparingRebalance || stable != generation);
                 // A cooperative member's previous incarnation may have left a handover unfinished.
-                let is_excused =
+                let is_cooperative =
                     views.roster.config.group(group).is_some_and(|it| it.rebalancing == Rebalancing::Cooperative);
+                let is_excused = is_cooperative || ended.is_some_and(|(_, assignment)| is_outdated(&assignment, views));
                 if known.returned_at.take() == Some(views.at) && !is_excused && *state == GroupState::PreparingRebalance
                 {
                     check_log.record_violation(Invariant::StaticQuiet, None, views.at, views.process, || {

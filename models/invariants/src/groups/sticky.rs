@@ -36,7 +36,7 @@ impl Sticky {
             Observation::GroupState { group, state, generation, members, .. } => {
                 let known = self.groups.entry(group.clone()).or_default();
                 if std::mem::replace(&mut known.members, *members) != *members {
-                    known.changed_in = known.generation;
+                    known.changed_in = known.changed_in.max(known.generation);
                 }
                 if *state == GroupState::CompletingRebalance {
                     known.generation = known.generation.max(*generation);
@@ -101,8 +101,13 @@ impl Sticky {
     }
 
     /// Records a change that may move partitions.
-    pub(super) fn on_change(&mut self) {
-        self.groups.values_mut().for_each(|known| known.changed_in = known.generation);
+    fn on_change(&mut self) {
+        self.groups.values_mut().for_each(|known| known.changed_in = known.changed_in.max(known.generation));
+    }
+
+    /// Records that a partition was added or deleted. A leader may assign the next generation from its old metadata.
+    pub(super) fn on_partition_changed(&mut self) {
+        self.groups.values_mut().for_each(|known| known.changed_in = known.generation + 1);
     }
 
     pub(super) fn forget(&mut self, process: ProcessId) {

@@ -86,7 +86,8 @@ pub(crate) fn unmet(quiet: Option<Instant>, no_stray: &NoStray, views: Views<'_>
             if views.roster.is_lost(process) || no_stray.may_have_missed(partition, broker, views) {
                 continue;
             }
-            unmet.add(since, Subject::Server(process), || {
+            // A deposed leader drops its change only when it learns of a successor, which a lost partition never gets.
+            unmet.add(since, Subject::Log(partition, process), || {
                 let name = views.roster.name(partition);
                 let state = views.partition_state(partition);
                 format!("broker {id} is waiting for the controller's response to an ISR change for {name}: {state}")

@@ -4,7 +4,7 @@
 
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
-use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd, Voters};
+use faultline_types::kafka::kraft::voters::{Replica, VoterChange, VoterChangeEnd, Voters};
 
 /// Membership of the metadata quorum.
 #[derive(Clone, Debug, Default)]
@@ -14,6 +14,9 @@ pub(super) struct Members {
     /// The voter set of a change that was written but may never commit. The change takes effect on every node that has
     /// read it.
     pending: Option<Voters>,
+    /// The voters whose removal has failed since the last leader took over. A leader may have written one of the
+    /// removals before it died.
+    failed_removals: Vec<Replica>,
     /// Voters that have lost their disks.
     replaced: ChunkedSet<BrokerId>,
 }
@@ -29,6 +32,17 @@ impl Members {
         self.voters.as_ref().is_none_or(|voters| voters.of(node).is_some())
     }
 
+    /// Returns whether the controller `node` votes once a change that has not committed takes effect.
+    pub(super) fn is_pending_voter(&self, node: BrokerId) -> bool {
+        let is_member = self.pending.as_ref().map_or_else(|| self.is_voter(node), |voters| voters.of(node).is_some());
+        is_member && self.failed_removals.iter().all(|removed| removed.node != node)
+    }
+
+    /// Returns whether a voter of a dynamic quorum has lost its disk, and with it its vote.
+    pub(super) fn has_lost_vote(&self, node: BrokerId) -> bool {
+        self.can_change() && self.replaced.contains(&node)
+    }
+
     /// Sets the committed voters. A new voter joins with its current disk.
     pub(super) fn on_voters(&mut self, voters: &Voters) {
         let stays = |node: &BrokerId| self.voters.as_ref().is_some_and(|known| known.of(*node) == voters.of(*node));
@@ -38,6 +52,11 @@ impl Members {
 
     /// Handles the end of an operator's voter change.
     pub(super) fn on_change(&mut self, change: VoterChange, end: VoterChangeEnd) {
+        if let (VoterChange::Remove(replica), VoterChangeEnd::NoLeader) = (change, end)
+            && !self.failed_removals.contains(&replica)
+        {
+            self.failed_removals.push(replica);
+        }
         if matches!(end, VoterChangeEnd::NotCommitted | VoterChangeEnd::LeaderGone) {
             self.pending = self.voters.as_ref().map(|voters| match change {
                 VoterChange::Add(replica) => voters.with(replica),
@@ -50,6 +69,7 @@ impl Members {
     /// is not among them will never commit.
     pub(super) fn on_epoch(&mut self) {
         self.pending = None;
+        self.failed_removals.clear();
     }
 
     /// Records that a controller lost its disk.
@@ -65,6 +85,10 @@ impl Members {
             left <= voters.len() / 2
         };
         let removes_one_of_two = self.pending.as_ref().is_some_and(|pending| pending.len() == 1);
-        removes_one_of_two || self.voters.iter().chain(&self.pending).any(has_too_few)
+        let lost_by_removal = self
+            .voters
+            .as_ref()
+            .is_some_and(|voters| self.failed_removals.iter().any(|removed| has_too_few(&voters.without(*removed))));
+        removes_one_of_two || lost_by_removal || self.voters.iter().chain(&self.pending).any(has_too_few)
     }
 }

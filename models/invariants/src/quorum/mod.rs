@@ -64,6 +64,16 @@ impl QuorumInvariants {
         self.members.is_voter(node)
     }
 
+    /// Returns whether the controller `node` votes once a change that has not committed takes effect.
+    pub(super) fn is_pending_voter(&self, node: BrokerId) -> bool {
+        self.members.is_pending_voter(node)
+    }
+
+    /// Returns whether a voter of a dynamic quorum has lost its disk, and with it its vote.
+    pub(super) fn has_lost_vote(&self, node: BrokerId) -> bool {
+        self.members.has_lost_vote(node)
+    }
+
     /// Returns whether too few voters have their disks to ever elect a leader.
     pub(super) fn is_lost(&self) -> bool {
         self.members.is_lost()

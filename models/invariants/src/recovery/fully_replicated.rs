@@ -1,7 +1,9 @@
 //! L-FULLY-REPLICATED: every replica has all records that were committed a short while ago, including those
 //! acknowledged with `acks=all`.
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::shared_vec::SharedVec;
+use faultline_types::time::Instant;
 
 use crate::recovery::conditions::{Conditions, Subject};
 use crate::views::records::Records;
@@ -14,11 +16,19 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus";
 #[derive(Clone, Debug)]
 pub(crate) struct FullyReplicated {
     committed: Vec<u64>,
+    /// The first missing offset of each replica that lagged at the last sample, by partition and offset. One that has
+    /// stayed missing has its time of acknowledgement, which takes a scan of the partition's records to find.
+    lagging: ChunkedMap<(usize, u64), Option<Instant>>,
+}
+
+/// Returns the time of the first acknowledgement of a record from `offset` on.
+fn acknowledged_from(records: &Records, offset: u64) -> Option<Instant> {
+    records.acknowledged().filter(|(.., ack)| ack.offset >= Some(offset)).map(|(.., ack)| ack.at).min()
 }
 
 impl FullyReplicated {
     pub(crate) fn new(partitions: usize) -> Self {
-        Self { committed: vec![0; partitions] }
+        Self { committed: vec![0; partitions], lagging: ChunkedMap::new() }
     }
 
     pub(crate) fn add_partition(&mut self) {
@@ -26,7 +36,16 @@ impl FullyReplicated {
     }
 
     /// Samples `TrueHW`. Call periodically, after `unmet`.
-    pub(crate) fn look(&mut self, views: Views<'_>) {
+    pub(crate) fn look(&mut self, records: &SharedVec<Records>, views: Views<'_>) {
+        let mut lagging = ChunkedMap::new();
+        for partition in views.store.live_partitions().filter(|partition| self.committed[*partition] > 0) {
+            for (_, offset) in self.missing(partition, views) {
+                let earlier = self.lagging.get(&(partition, offset));
+                let since = earlier.and_then(|known| known.or_else(|| acknowledged_from(&records[partition], offset)));
+                lagging.insert((partition, offset), since);
+            }
+        }
+        self.lagging = lagging;
         for (partition, committed) in self.committed.iter_mut().enumerate() {
             *committed = views.logs.committed(partition).true_hw();
         }
@@ -37,8 +56,8 @@ impl FullyReplicated {
     pub(crate) fn unmet(&self, records: &SharedVec<Records>, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for partition in views.store.live_partitions().filter(|partition| self.committed[*partition] > 0) {
             for (broker, offset) in self.missing(partition, views) {
-                let acked = records[partition].acknowledged();
-                let since = acked.filter(|(.., ack)| ack.offset >= Some(offset)).map(|(.., ack)| ack.at).min();
+                let known = self.lagging.get(&(partition, offset)).copied().flatten();
+                let since = known.or_else(|| acknowledged_from(&records[partition], offset));
                 unmet.add(since.unwrap_or(views.at), Subject::Replication(partition), || {
                     let name = views.roster.name(partition);
                     let id = views.roster.brokers[broker].0;

@@ -3,8 +3,8 @@
 //! newly written ISR, unless it is the last member.
 //!
 //! In ZooKeeper mode the controller learns of an expired session through a watch, and may process a leader's ISR change
-//! first. The controller can be unaware of the expiry for at most its own session timeout. That timeout is rounded up
-//! to a tick, and each new ZooKeeper leader restarts it (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
+//! first. The check allows its own session timeout for that, and more until it has announced the failure. That timeout
+//! is rounded up to a tick, and each new ZooKeeper leader restarts it (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
 //!
 //! Before protocol 2.7-IV2, leaders write the ISR themselves (`ZkAlterPartitionManager`,
 //! `ReplicationUtils.updateLeaderAndIsr`). Only `Partition.isReplicaIsrEligible` then keeps a dead broker out, and it
@@ -154,7 +154,10 @@ impl IsrMembers {
             |id: &BrokerId| gone(*id).is_some() && self.was_added_while_dead(partition, *id, before, now, views);
         let added_while_dead: Vec<BrokerId> = now.isr.iter().copied().filter(unnotified).collect();
         let bound = views.roster.config.session_timeout + views.roster.config.tick;
-        let long_gone = |id: &BrokerId| gone(*id).is_some_and(|since| views.at - since.max(self.sessions_from) > bound);
+        let long_gone = |id: &BrokerId| {
+            gone(*id).is_some_and(|since| views.at - since.max(self.sessions_from) > bound)
+                && !self.is_failure_queued(*id, views)
+        };
         // In ZooKeeper mode the controller removes dead brokers' replicas one at a time (`ReplicaStateMachine.startup`,
         // `removeReplicasFromIsr`). Such a step adds no member, and later steps remove the rest.
         let only_removes = before.is_some_and(|before| {
@@ -194,6 +197,14 @@ impl IsrMembers {
         if added_while_dead != self.added_while_dead[partition] {
             self.added_while_dead[partition] = added_while_dead;
         }
+    }
+
+    /// Returns whether a ZooKeeper-mode controller has yet to handle a broker's failure, which it announces to itself
+    /// too. The failure waits behind earlier events for as long as ZooKeeper is slow.
+    fn is_failure_queued(&self, id: BrokerId, views: Views<'_>) -> bool {
+        let controller = views.store.controller().and_then(|id| views.roster.broker_number(id));
+        let Some((controller, broker)) = controller.zip(views.roster.broker_number(id)) else { return false };
+        !views.roster.config.checks_broker_epochs() && self.believes_alive(controller, broker)
     }
 
     /// Returns whether a dead broker was added to the ISR, now or earlier, by a pre-KIP-497 leader that did not know of

@@ -16,7 +16,16 @@ pub(crate) const SOURCE: &str = "KIP-98, KIP-360; KAFKA-3197, KAFKA-5494";
 /// Each producer's epoch and next sequence number in each partition's committed log.
 #[derive(Clone, Debug)]
 pub(crate) struct Sequences {
-    partitions: SharedVec<Vec<(ProducerId, u16, u32)>>,
+    partitions: SharedVec<Vec<Producer>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Producer {
+    id: ProducerId,
+    epoch: u16,
+    next_sequence: u32,
+    /// The offset of its last batch.
+    last_offset: u64,
 }
 
 impl Sequences {
@@ -28,8 +37,8 @@ impl Sequences {
         self.partitions.push(Vec::new());
     }
 
-    /// Checks the newly committed batches in `range` of `broker`'s log. Returns a record of each producer whose first
-    /// batch is from the middle of a sequence, in a log that already had records.
+    /// Checks the newly committed batches in `range` of `broker`'s log. Returns a record of each producer whose batch
+    /// was out of sequence while the log had other records, but none of its own.
     pub(crate) fn on_commit(
         &mut self,
         partition: usize,
@@ -44,7 +53,8 @@ impl Sequences {
         views.epoch_logs.walk(partition, replica, range.start, range.end, |batch| {
             let Some(mark) = batch.producer else { return };
             [Invariant::ExactlyOnce, Invariant::Order, Invariant::EpochOrder].iter().for_each(|invariant| check_log.record_checks(*invariant, 1));
-            let is_first = producers.iter().all(|(id, ..)| *id != mark.id);
+            let last_offset = producers.iter().find(|it| it.id == mark.id).map(|it| it.last_offset);
+            let is_first = last_offset.is_none();
             // An empty log can tell that earlier batches are missing (KAFKA-15591).
             let is_unknown = is_first && mark.base_sequence != 0 && batch.base_offset > 0;
             if is_unknown {
@@ -52,9 +62,14 @@ impl Sequences {
             }
             // A producer continues its sequence from a deleted topic in the topic's next incarnation.
             if is_first && views.roster.predecessor(partition).is_some() {
-                producers.push((mark.id, mark.epoch, mark.base_sequence));
+                producers.push(Producer { id: mark.id, epoch: mark.epoch, next_sequence: mark.base_sequence, last_offset: 0 });
             }
-            let Some((invariant, expected)) = take(producers, mark, batch.records) else { return };
+            let Some((invariant, expected)) = take(producers, mark, batch) else { return };
+            // A replica that has fetched the log only after retention deleted a producer's batches does not know it.
+            let is_expired = last_offset.is_some_and(|offset| views.logs.committed(partition).is_below_start(offset));
+            if is_expired {
+                unknown.extend(replica.value(batch.base_offset));
+            }
             // A batch that fills an earlier gap looks like a duplicate; search the log to distinguish them.
             let invariant = if invariant == Invariant::ExactlyOnce && !has_earlier_copy(partition, broker, batch, mark, views) {
                 Invariant::Order
@@ -65,7 +80,7 @@ impl Sequences {
             let forgotten =
                 views.preconditions.loss(partition).filter(|_| invariant == Invariant::Order && expected == 0);
             let permit = views.preconditions.log(partition, batch.base_offset).or(forgotten);
-            let permit = permit.or(is_unknown.then_some(Permit::UnknownProducer));
+            let permit = permit.or((is_unknown || is_expired).then_some(Permit::UnknownProducer));
             check_log.record_violation(invariant, permit, views.at, views.process, || {
                 let ProducerMark { id, epoch, base_sequence } = mark;
                 let what = format!(
@@ -85,27 +100,28 @@ impl Sequences {
         producers.clear();
         views.epoch_logs.walk(partition, views.logs.replica(broker, partition), 0, to, |batch| {
             if let Some(mark) = batch.producer {
-                take(producers, mark, batch.records);
+                take(producers, mark, batch);
             }
         });
     }
 }
 
 /// Advances the producer past this batch. On a violation, returns the invariant and the expected sequence number.
-fn take(producers: &mut Vec<(ProducerId, u16, u32)>, mark: ProducerMark, records: u32) -> Option<(Invariant, u32)> {
-    let next = mark.base_sequence.wrapping_add(records) & LAST_SEQUENCE;
-    let Some(entry) = producers.iter_mut().find(|(id, ..)| *id == mark.id) else {
-        producers.push((mark.id, mark.epoch, next));
+fn take(producers: &mut Vec<Producer>, mark: ProducerMark, batch: &Batch) -> Option<(Invariant, u32)> {
+    let next_sequence = mark.base_sequence.wrapping_add(batch.records) & LAST_SEQUENCE;
+    let advanced = Producer { id: mark.id, epoch: mark.epoch, next_sequence, last_offset: batch.base_offset };
+    let Some(known) = producers.iter_mut().find(|it| it.id == mark.id) else {
+        producers.push(advanced);
         return (mark.base_sequence != 0).then_some((Invariant::Order, 0));
     };
-    if mark.epoch < entry.1 {
-        return Some((Invariant::EpochOrder, entry.2));
+    if mark.epoch < known.epoch {
+        return Some((Invariant::EpochOrder, known.next_sequence));
     }
-    let expected = if mark.epoch == entry.1 { entry.2 } else { 0 };
-    if mark.base_sequence != expected && mark.epoch == entry.1 && is_behind(mark.base_sequence, expected) {
+    let expected = if mark.epoch == known.epoch { known.next_sequence } else { 0 };
+    if mark.base_sequence != expected && mark.epoch == known.epoch && is_behind(mark.base_sequence, expected) {
         return Some((Invariant::ExactlyOnce, expected));
     }
-    (entry.1, entry.2) = (mark.epoch, next);
+    *known = advanced;
     (mark.base_sequence != expected).then_some((Invariant::Order, expected))
 }
 

@@ -35,8 +35,10 @@ pub(crate) fn check(
     // No leader dictates a truncation to the replica's own high watermark.
     let true_hw =
         if reason == TruncateReason::HighWatermark { committed.true_hw() } else { committed.true_hw_of(leader_epoch) };
+    // Records that retention has deleted elsewhere cannot be lost.
+    let first = to.max(committed.log_start());
     let removes_committed =
-        to < true_hw && replica.digest(to + 1).is_some_and(|digest| committed.digest(to + 1) == Some(digest));
+        first < true_hw && replica.digest(first + 1).is_some_and(|digest| committed.digest(first + 1) == Some(digest));
     if !removes_committed && to >= replica.high_watermark {
         return;
     }
@@ -45,7 +47,7 @@ pub(crate) fn check(
         let name = views.roster.name(partition);
         let id = views.roster.brokers[broker].0;
         let what = if removes_committed {
-            format!("broker {id} truncated {name} from offset {from} to {to}, but the record at {to} is committed")
+            format!("broker {id} truncated {name} from offset {from} to {to}, but the record at {first} is committed")
         } else {
             format!(
                 "broker {id} truncated {name} from offset {from} to {to}, below its own high watermark {}",

@@ -26,6 +26,8 @@ struct Progress {
     done: Ranges,
     /// The group's committed offset, and the offset of its record in `__consumer_offsets`.
     committed: Option<(u64, u64)>,
+    /// The inputs that retention or compaction had removed when the committed offset passed them.
+    removed: Ranges,
     /// The inputs whose outputs or offsets an allowed loss may have taken.
     excused: ChunkedMap<Permit, Ranges>,
 }
@@ -76,10 +78,20 @@ impl ExactlyOnce {
     }
 
     /// Records a committed offset whose record is at offset `at`.
-    pub(super) fn on_committed(&mut self, source: &Source, offset: u64, at: u64) {
-        if let Some(progress) = self.sources.get_mut(source).filter(|it| it.committed.is_none_or(|known| known.1 <= at))
-        {
-            progress.committed = Some((offset, at));
+    pub(super) fn on_committed(&mut self, source: &Source, offset: u64, at: u64, views: Views<'_>) {
+        let Some(progress) = self.sources.get_mut(source) else { return };
+        let (previous, previous_at) = progress.committed.unwrap_or_default();
+        if at < previous_at {
+            return;
+        }
+        progress.committed = Some((offset, at));
+        // A member that has aborted or restarted cannot read these again, and a fetch returns a range with their gaps.
+        let Some(partition) = views.roster.incarnations(source.1).find(|it| views.store.is_live(*it)) else { return };
+        let log = views.logs.committed(partition);
+        for input in progress.done.gaps(previous, offset) {
+            if log.value(input).is_some_and(|value| log.is_deleted(value, Some(input))) {
+                progress.removed.add(input, input + 1);
+            }
         }
     }
 
@@ -95,8 +107,13 @@ impl ExactlyOnce {
         };
         let progress = self.sources.entry(source.clone()).or_default();
         let is_first = !progress.done.contains(offset);
-        let permit =
-            || progress.permit(source.1, offset, findings.views).or(findings.permit(Scope::Producer(producer, NEXT)));
+        let permit = || {
+            let views = findings.views;
+            // A position that retention has overtaken is reset to the start of a replica that may have deleted less.
+            let mut logs = views.roster.incarnations(source.1).map(|partition| views.logs.committed(partition));
+            let expired = logs.any(|log| log.is_below_start(offset)).then_some(Permit::TopicDeletedInTransaction);
+            progress.permit(source.1, offset, views).or(findings.permit(Scope::Producer(producer, NEXT))).or(expired)
+        };
         let scope = Scope::Input(if is_first { None } else { permit() });
         findings.check(Invariant::TxnExactlyOnce, scope, is_first, |_| {
             let (group, partition) = source;
@@ -113,9 +130,11 @@ impl ExactlyOnce {
         let undecided =
             ledger.partitions().flat_map(|partition| ledger.undecided(partition)).flat_map(|it| &*it.values);
         let waiting: ChunkedSet<_> = undecided.filter_map(|output| self.outputs.get(output)).collect();
-        let of_source = |(source, Progress { polled, done, committed, .. }): (&Source, &Progress)| {
+        let of_source = |(source, Progress { polled, done, removed, committed, .. }): (&Source, &Progress)| {
             let end = committed.map_or(0, |(end, _)| end);
-            let is_lost = |offset: &u64| !done.contains(*offset) && !waiting.contains(&(source.clone(), *offset));
+            let is_lost = |offset: &u64| {
+                !done.contains(*offset) && !removed.contains(*offset) && !waiting.contains(&(source.clone(), *offset))
+            };
             (source.clone(), polled.iter().take_while(|offset| *offset < end).filter(is_lost).collect())
         };
         self.sources.iter().map(of_source).collect()

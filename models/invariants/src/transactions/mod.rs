@@ -216,9 +216,15 @@ impl TxnInvariants {
     }
 
     /// Records offsets that a consumer has committed outside any transaction, with the record at offset `at`.
-    pub(super) fn on_plain_commit(&mut self, group: &Group, offsets: &[(TopicPartition, u64)], at: u64) {
+    pub(super) fn on_plain_commit(
+        &mut self,
+        group: &Group,
+        offsets: &[(TopicPartition, u64)],
+        at: u64,
+        views: Views<'_>,
+    ) {
         for (partition, offset) in offsets {
-            self.exactly_once.on_committed(&(group.clone(), *partition), *offset, at);
+            self.exactly_once.on_committed(&(group.clone(), *partition), *offset, at, views);
         }
     }
 
@@ -321,7 +327,12 @@ impl TxnInvariants {
             for record in batch.content.iter().flat_map(|content| content.iter()).filter(|_| outcome == Outcome::Commit)
             {
                 if let CoordinatorRecord::Offset { group, partition, position } = record {
-                    self.exactly_once.on_committed(&(group.clone(), *partition), position.offset, batch.base_offset);
+                    self.exactly_once.on_committed(
+                        &(group.clone(), *partition),
+                        position.offset,
+                        batch.base_offset,
+                        views,
+                    );
                 }
             }
         }

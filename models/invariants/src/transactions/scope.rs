@@ -107,7 +107,12 @@ impl TxnInvariants {
         views: Views<'_>,
     ) -> Vec<(&TransactionalId, Option<Permit>)> {
         let name = views.roster.name(partition);
-        let value = views.logs.committed(partition).value(offset).filter(|_| !name.topic.is_internal());
+        let log = views.logs.committed(partition);
+        // Retention moves the last stable offset along with the log's start, past the first record of its transaction.
+        let is_expired = |first: u64| first < offset && log.is_below_start(first);
+        let first = self.first_undecided(partition).filter(|first| is_expired(*first));
+        let offset = first.unwrap_or(offset);
+        let value = log.value(offset).filter(|_| !name.topic.is_internal());
         if let Some(txn) = value.and_then(|value| self.history.of(value)) {
             return vec![(&txn.id, permit(&txn.id, txn.index, &self.losses, &self.ledger, views))];
         }

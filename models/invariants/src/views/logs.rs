@@ -32,6 +32,9 @@ impl Row for Entry {
     }
 }
 
+/// Stands for a committed record that was deleted before it could be compared.
+const UNKNOWN_RECORD: ValueId = ValueId(u64::MAX);
+
 /// A replica's log.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Replica {
@@ -106,6 +109,15 @@ impl Replica {
             digest.fold(leader_epoch as u64);
             self.entries.push_pooled(Entry { digest: digest.value(), value: *value }, &mut committed.pool);
         }
+    }
+
+    /// Continues this log with the later records of another view of the same replica, under new digests.
+    fn append_rest_of(&mut self, other: &Self, committed: &mut Committed) {
+        for (epoch, from, to) in other.pieces(self.leo(), other.leo()) {
+            let values: Vec<ValueId> = (from..to).filter_map(|offset| other.value(offset)).collect();
+            self.append(from, epoch, &values, committed);
+        }
+        (self.high_watermark, self.compacted) = (other.high_watermark, other.compacted.clone());
     }
 
     /// Empties the log and restarts it at `start`. The deleted prefix is assumed to match the committed log.
@@ -242,9 +254,15 @@ impl LogView {
     }
 
     pub(crate) fn truncate(&mut self, broker: usize, partition: usize, to: u64) {
-        let replica = self.replica_mut(broker, partition);
-        replica.truncate(to.min(replica.leo()));
-        replica.high_watermark = replica.high_watermark.min(to);
+        let replica = &mut self.replicas[partition * self.brokers + broker];
+        if to < replica.start {
+            // The log is empty now, so it is comparable again from its new start.
+            let high_watermark = replica.high_watermark;
+            replica.restart(to, &self.committed[partition]);
+            replica.high_watermark = high_watermark;
+        }
+        replica.truncate(to);
+        self.forget_expired_divergence(broker, partition);
     }
 
     /// Forgets a log that its broker deleted.
@@ -266,7 +284,7 @@ impl LogView {
         if leo > replica.leo() {
             *replica = Replica { start: leo, opaque: true, ..Replica::default() };
         } else {
-            replica.truncate(leo);
+            self.truncate(broker, partition, leo);
         }
     }
 
@@ -302,10 +320,56 @@ impl LogView {
     pub(crate) fn log_start(&mut self, partition: usize, log_start: u64) {
         let committed = &mut self.committed[partition];
         committed.log_start = committed.log_start.max(log_start);
+        (0..self.brokers).for_each(|broker| self.forget_expired_divergence(broker, partition));
+    }
+
+    /// Gives a replica the committed records where it diverges from those that retention has deleted. Its leader no
+    /// longer knows their epochs, so the replica never truncates its own, and deletes them with its next fetch instead.
+    fn forget_expired_divergence(&mut self, broker: usize, partition: usize) {
+        let committed = &self.committed[partition];
+        let end = self.replica(broker, partition).leo().min(committed.log_start).min(committed.true_hw());
+        if self.agrees(broker, partition, end) != Some(false) {
+            return;
+        }
+        let from = self.divergence_offset(broker, partition);
+        let replica = &mut self.replicas[partition * self.brokers + broker];
+        let committed = &mut self.committed[partition];
+        let old = replica.clone();
+        let from = from.max(replica.start);
+        replica.truncate(end);
+        replica.entries.truncate((from - replica.start) as usize);
+        for offset in from..end {
+            let entry = committed.entries.get(offset as usize).expect("the offset is below TrueHW");
+            replica.entries.push_pooled(entry, &mut committed.pool);
+        }
+        replica.append_rest_of(&old, committed);
+    }
+
+    /// Makes the replicas comparable again that retention restarted beyond the committed log, after an allowed loss
+    /// had shortened that log. If `leader` is one of them, nobody will commit the records below its start.
+    fn anchor_replicas(&mut self, leader: usize, partition: usize) {
+        let start = self.replica(leader, partition).start;
+        let committed = &mut self.committed[partition];
+        while committed.true_hw() < start {
+            committed.entries.push_pooled(Entry { digest: 0, value: UNKNOWN_RECORD }, &mut committed.pool);
+        }
+        for broker in 0..self.brokers {
+            let replica = &self.replicas[partition * self.brokers + broker];
+            if !replica.opaque || replica.start > committed.true_hw() {
+                continue;
+            }
+            let mut anchored = Replica::default();
+            anchored.restart(replica.start, committed);
+            anchored.append_rest_of(replica, committed);
+            self.replicas[partition * self.brokers + broker] = anchored;
+        }
     }
 
     /// Commits a leader's records below its high watermark `value`. Returns whether `TrueHW` advanced.
     pub(crate) fn commit(&mut self, broker: usize, partition: usize, leader_epoch: i32, value: u64) -> bool {
+        if self.committed[partition].rebased_from > 0 {
+            self.anchor_replicas(broker, partition);
+        }
         let replica = &self.replicas[partition * self.brokers + broker];
         let committed = &mut self.committed[partition];
         let (from, to) = (committed.true_hw(), value.min(replica.leo()));

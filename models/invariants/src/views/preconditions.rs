@@ -415,7 +415,11 @@ impl Preconditions {
         if let Some(election) = unclean.iter().find(allows_loss_of) {
             return Some(election.permit);
         }
-        let is_earlier = |it: &LossWindow| it.until >= acked_at || acked_in.is_some_and(|epoch| epoch < it.epoch);
+        // An acknowledgement may arrive after the loss. Without a leader since then, it was sent before.
+        let is_leaderless = |it: &LossWindow| it.to.is_none() && it.epoch == 0;
+        let is_earlier = |it: &LossWindow| {
+            it.until >= acked_at || acked_in.is_some_and(|epoch| epoch < it.epoch) || is_leaderless(it)
+        };
         let hazard = hazards.iter().find(|hazard| hazard.from <= offset && is_earlier(hazard));
         hazard
             .map(|hazard| hazard.permit)

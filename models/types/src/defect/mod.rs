@@ -277,6 +277,9 @@ fn a_release_has_the_defects_of_its_time() {
             "stale-broker-list",
             "first-assignment-wins",
             "compaction-outruns-replica",
+            "static-leader-misses-partitions",
+            "retry-outside-window",
+            "divergence-below-log-start",
         ]
     );
     for (defect, with, without) in [

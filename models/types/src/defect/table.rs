@@ -910,10 +910,28 @@ defects! {
     ZnodeVersionAhead = "MG24", "znode-version-ahead", Kafka {
         ticket: "KRaftMigrationZkWriter.handleTopicsSnapshot, no ticket found", invariants: ["L-ISR-FULL", "L-ISR-CHANGE-RESOLVED"], fixed_in: "never", since: "3.4.0",
     }
-    /// No ticket: no controller handles a broker that stops or starts between the claim and the copy. It stays in its
-    /// ISRs even if it has lost records, and its partitions without a leader get none. Faultline's fix: the batch of
-    /// the copy also removes such brokers from the ISRs, and elects the missing leaders.
+    /// No ticket: no controller handles a broker that stops or starts between the claim and the copy, or that the quorum
+    /// has fenced before. It stays in its ISRs even if it has lost records, and its partitions get no other leader.
+    /// Faultline's fix: the batch of the copy also removes such brokers from the ISRs, and elects the missing leaders.
     CopyMissesRestart = "MG25", "copy-misses-restart", Kafka {
-        ticket: "KRaftMigrationDriver.MigrateMetadataEvent, no ticket found", invariants: ["L-NO-OFFLINE", "R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "G-NO-SILENT-SKIP"], fixed_in: "never", since: "3.4.0",
+        ticket: "KRaftMigrationDriver.MigrateMetadataEvent, no ticket found", invariants: ["L-NO-OFFLINE", "L-ISR-FULL", "R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "G-NO-SILENT-SKIP"], fixed_in: "never", since: "3.4.0",
+    }
+    /// No ticket, classic protocol: a static leader returns without a rebalance, and takes its current metadata for the
+    /// one that it assigned. No member reads a partition that was added while it was away. Found by fuzzing.
+    /// Faultline's fix: the coordinator rebalances if the partitions have changed.
+    StaticLeaderMissesPartitions = "X35", "static-leader-misses-partitions", Kafka {
+        ticket: "ConsumerCoordinator.onLeaderElected, no ticket found", invariants: ["L-GROUP-STABLE", "L-CONSUME"], fixed_in: "never", since: "2.3.0",
+    }
+    /// KAFKA-9199: the limit of five requests in flight holds per connection, so after a leader change a retry can be
+    /// older than the five batches that the leader remembers. It is rejected until it expires, and the next ones are
+    /// written again under a new epoch. Faultline's fix: the leader searches its log for such a retry.
+    RetryOutsideWindow = "X36", "retry-outside-window", Kafka {
+        ticket: "KAFKA-9199", invariants: ["J-NONMONOTONIC-SEND", "J-DUPLICATE", "L-PRODUCE"], fixed_in: "never", since: "1.0.0",
+    }
+    /// Retention removes leader epochs along with records, so a follower that diverged below the leader's log start
+    /// truncates only to that offset. It learns of the log start from the next response, and if it is elected first, it
+    /// serves its divergent records. Faultline's fix: the follower adopts the log start when it truncates.
+    DivergenceBelowLogStart = "X37", "divergence-below-log-start", Kafka {
+        ticket: "LeaderEpochFileCache.endOffsetFor, no ticket found", invariants: ["R-CONSISTENT-READ", "J-DUPLICATE", "J-INCONSISTENT-OFFSETS"], fixed_in: "never", since: "2.7.0",
     }
 }

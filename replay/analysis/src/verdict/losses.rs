@@ -196,10 +196,11 @@ impl Losses {
             Observation::Truncate { partition, to, reason: TruncateReason::Full, .. } => {
                 // The replica restarts at the leader's log start offset. Records below that offset were deleted by
                 // retention and still count as kept.
-                let known = self.partitions.get_or_default(*partition);
-                let mut below = known.leader_log().cloned().unwrap_or_default();
-                below.truncate(*to as usize);
-                known.logs.insert(seen.process, below);
+                self.partitions.get_or_default(*partition).restart_at(seen.process, *to);
+            }
+            Observation::Truncate { partition, to, .. } if self.has_expired(*partition, *to) => {
+                // The leader cannot tell where a replica diverges from records that retention has deleted.
+                self.partitions.get_or_default(*partition).restart_at(seen.process, *to);
             }
             Observation::Truncate { partition, to: end, .. } | Observation::LogLoaded { partition, leo: end, .. } => {
                 let logs = &mut self.partitions.get_or_default(*partition).logs;
@@ -364,6 +365,12 @@ impl Losses {
         log
     }
 
+    /// Returns whether the newest leader had the first `count` records, and retention has deleted them.
+    fn has_expired(&self, partition: TopicPartition, count: u64) -> bool {
+        let Some(known) = self.partitions.get(partition) else { return false };
+        known.leader_log().is_some_and(|log| count <= known.log_start.min(log.len() as u64))
+    }
+
     pub(crate) fn log_start(&self, partition: TopicPartition) -> u64 {
         self.partitions.get(partition).map_or(0, |known| known.log_start)
     }
@@ -435,6 +442,13 @@ impl Partition {
             return self.logs.values().max_by_key(|log| log.len());
         }
         self.logs.get(self.leader?.1)
+    }
+
+    /// Gives a replica the newest leader's records below `start`, and no others.
+    fn restart_at(&mut self, replica: ProcessId, start: u64) {
+        let mut below = self.leader_log().cloned().unwrap_or_default();
+        below.truncate(start as usize);
+        self.logs.insert(replica, below);
     }
 
     /// Handles a new leader, and returns the number of newly missing records.

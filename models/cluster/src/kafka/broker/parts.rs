@@ -169,9 +169,12 @@ impl Parts {
     /// incrementally. Replicas see liveness changes at their next request or fetch.
     pub(crate) fn update_metadata(&mut self, ctx: &mut Ctx<'_>, request: &UpdateMetadataRequest) {
         let others = self.cache.update(request);
+        // The cache ignores a late request for a topic that has been deleted since.
+        let deleted = self.cache.deleted_topics();
+        let applied = request.partitions.iter().filter(|it| !deleted.contains(&(it.partition.topic, it.topic_id)));
         let served = |leadership: &PartitionLeadership| leadership.state.seen_as(leadership.partition);
         if !request.partitions.is_empty() {
-            ctx.observe(Observation::MetadataServed { states: request.partitions.iter().map(served).collect() });
+            ctx.observe(Observation::MetadataServed { states: applied.map(served).collect() });
         }
         if others {
             ctx.observe(Observation::AliveServed { brokers: self.cache.live_brokers().collect() });

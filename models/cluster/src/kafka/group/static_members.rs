@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use faultline_types::application::Blob;
 use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -13,6 +14,7 @@ use super::messages::{OffsetCommit, SyncGroup};
 use super::state::{GroupMetadata, Member, Phase};
 use super::sync::store_error;
 use super::{GroupCoordinator, Host, Pending, join, observe_membership};
+use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, Origin};
 
 /// A static member's return to a stable group, whose response waits until the new member id is stored.
@@ -53,8 +55,14 @@ impl GroupCoordinator {
             return Ok(());
         };
         let previous_leader = group.leader;
-        let owes_rebalance =
+        let must_hand_over =
             group.members[&old].owes_rebalance() && !self.defects.has(Defect::StaticReturnStrandsPartitions);
+        // A real client's assignment is opaque.
+        let has_missed_partitions = previous_leader == Some(old)
+            && join.subscription.encoded.is_none()
+            && !self.defects.has(Defect::StaticLeaderMissesPartitions)
+            && group.is_assignment_outdated(host.cache);
+        let owes_rebalance = must_hand_over || has_missed_partitions;
         group.replace_static_member(host, name, old, id);
         group.members.entry(id).and_modify(|member| member.update(join));
         // `updateStaticMemberAndRebalance`: a stable group does not rebalance.
@@ -127,6 +135,13 @@ impl Member {
 }
 
 impl GroupMetadata {
+    /// Returns whether the subscribed topics have other partitions than were assigned.
+    fn is_assignment_outdated(&self, cache: &MetadataCache) -> bool {
+        let topics = self.members.values().flat_map(|member| member.subscription.topics.iter());
+        let existing: ChunkedSet<TopicPartition> = topics.flat_map(|topic| cache.partitions_of(*topic)).collect();
+        existing != self.members.values().flat_map(|member| member.assignment.iter().copied()).collect()
+    }
+
     /// Returns the member that has this `group.instance.id`.
     fn member_of(&self, instance: Blob) -> Option<MemberId> {
         let mut members = self.members.iter().filter(|_| !instance.is_none());

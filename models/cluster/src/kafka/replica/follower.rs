@@ -99,12 +99,17 @@ impl Partition {
         }
         let flush = flush.map_err(|_| AppendFailure::Disk)?;
         self.take_high_watermark(ctx, shared, leader_high_watermark);
+        self.take_log_start(ctx, shared, leader_log_start);
+        self.assert_consistent(shared);
+        Ok(flush)
+    }
+
+    /// Adopts the leader's log start offset, as far as the high watermark allows.
+    pub(super) fn take_log_start(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, leader_log_start: u64) {
         let before = self.log.log_start();
         if self.log.advance_log_start(leader_log_start) {
             self.note_log_start(ctx, shared, before);
         }
-        self.assert_consistent(shared);
-        Ok(flush)
     }
 
     /// Adopts the leader's high watermark, even if an election has made it lower, and wakes consumers fetching from

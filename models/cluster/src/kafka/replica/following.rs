@@ -164,6 +164,18 @@ impl ReplicaManager {
                         partition.take_high_watermark(ctx, &mut self.shared, fetched.high_watermark);
                     }
                     partition.truncate_to_epoch_end(ctx, &mut self.shared, end, TruncateReason::DivergingEpoch);
+                    // Faultline's fix for X37: the leader could not compare the remaining records, so they go at once.
+                    let start = fetched.log_start_offset;
+                    if partition.log.log_start() < start
+                        && partition.log.log_end() == start
+                        && !self.shared.defects.has(Defect::DivergenceBelowLogStart)
+                    {
+                        partition.take_high_watermark(ctx, &mut self.shared, start);
+                        partition.take_log_start(ctx, &mut self.shared, start);
+                        if let Some(fetcher) = self.fetchers.get_mut(key) {
+                            fetcher.touch(id);
+                        }
+                    }
                 }
                 self.restart_at_log_end(key, id, state);
             }

@@ -130,7 +130,12 @@ impl Partition {
             }
         }
         let untouched = self.log.log_end() == 0 && !shared.defects.has(Defect::FirstBatchOvertaken);
-        let check = self.log.producers().check(batch, untouched, ctx.wall, expiration)?;
+        let check = match self.log.producers().check(batch, untouched, ctx.wall, expiration) {
+            Err(error @ ErrorCode::OutOfOrderSequenceNumber) if !shared.defects.has(Defect::RetryOutsideWindow) => {
+                SequenceCheck::Duplicate(self.log.find_forgotten(batch).ok_or(error)?)
+            }
+            check => check?,
+        };
         if let SequenceCheck::Duplicate(base_offset) = check {
             let required = base_offset + batch.values.len() as u64;
             // A follower that held back the high watermark during the first attempt may no longer count, so recompute

@@ -271,6 +271,15 @@ impl Partition {
                 None => return Read::failed(ErrorCode::OffsetOutOfRange),
                 Some(_) if offset < log_start => return Read::failed(ErrorCode::OffsetOutOfRange),
                 Some(end) if end.epoch < epoch || end.end_offset < offset => diverging = Some(end),
+                // Faultline's fix for X37: the follower's epoch ends at the log start, so nothing of it can be compared.
+                Some(end)
+                    if end.end_offset == log_start
+                        && fetch.log_start_offset < log_start
+                        && self.log.epochs().latest() != Some(epoch)
+                        && !defects.has(Defect::DivergenceBelowLogStart) =>
+                {
+                    diverging = Some(end);
+                }
                 Some(_) => {}
             }
         }

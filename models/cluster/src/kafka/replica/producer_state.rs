@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 
 use super::batches::Header;
 use super::txn_index::TxnIndex;
-use crate::kafka::protocol::{ErrorCode, RecordBatch};
+use crate::kafka::protocol::{ErrorCode, ProducerMark, RecordBatch};
 
 /// Batches per producer that are kept to recognise duplicates (`ProducerStateEntry.NUM_BATCHES_TO_RETAIN`): as many as
 /// an idempotent producer may have in flight.
@@ -147,6 +147,12 @@ impl ProducerStates {
         } else {
             Err(ErrorCode::OutOfOrderSequenceNumber)
         }
+    }
+
+    /// Returns whether a batch precedes all that are remembered of its producer's epoch.
+    pub(super) fn is_before_window(&self, mark: ProducerMark) -> bool {
+        let entry = self.producers.get(mark.id).filter(|entry| entry.epoch == mark.epoch);
+        entry.and_then(|entry| entry.batches.first()).is_some_and(|oldest| mark.base_sequence < oldest.first_sequence)
     }
 
     /// Records an appended batch. Followers do not validate what the leader accepted (KAFKA-6003).

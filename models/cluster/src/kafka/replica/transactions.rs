@@ -30,6 +30,11 @@ const LEASE: Span = Span::from_ms(600);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::kafka) struct GuardToken(u64);
 
+impl GuardToken {
+    /// The token of a batch that was not verified, which matches no guard (`VerificationGuard.SENTINEL`).
+    pub(in crate::kafka) const SENTINEL: Self = Self(0);
+}
+
 /// The verification of a producer's first batch (`VerificationStateEntry`).
 #[derive(Clone, Copy, Debug, Hash)]
 struct Guard {
@@ -115,6 +120,10 @@ impl ReplicaManager {
             (guard.first, guard.version) = (first, version);
         }
         Some(guard.token)
+    }
+
+    pub(in crate::kafka) fn is_leader_of(&self, id: TopicPartition) -> bool {
+        self.partitions.get(id).is_some_and(|partition| partition.is_leader())
     }
 
     /// Checks that a verified batch may still be appended.

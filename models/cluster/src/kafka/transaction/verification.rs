@@ -34,6 +34,8 @@ pub(super) struct Verification {
     request: Held,
     /// The partitions in which the transaction is not open yet.
     guards: Vec<(TopicPartition, GuardToken)>,
+    /// The other partitions of a checked Produce request, and whether this broker led each when it arrived.
+    unverified: Vec<(TopicPartition, bool)>,
     began: Instant,
 }
 
@@ -64,12 +66,15 @@ impl Transactions {
         let is_checked = self.verifies(&sender, Defect::HangingTransaction);
         let marks =
             request.batches.iter().filter(|_| is_checked).filter_map(|(id, batch)| Some((*id, batch.producer?)));
-        let guard = |(id, mark)| Some((id, host.replicas.begin_verification(id, mark, sender.version)?));
-        let guards = marks.filter_map(guard).collect();
-        self.begin(
-            host,
-            Verification { origin, sender, request: Held::Produce(request, keys), guards, began: host.ctx.now },
-        );
+        let (mut guards, mut unverified) = (Vec::new(), Vec::new());
+        for (id, mark) in marks {
+            match host.replicas.begin_verification(id, mark, sender.version) {
+                Some(token) => guards.push((id, token)),
+                None => unverified.push((id, host.replicas.is_leader_of(id))),
+            }
+        }
+        let request = Held::Produce(request, keys);
+        self.begin(host, Verification { origin, sender, request, guards, unverified, began: host.ctx.now });
         self.flush(host);
     }
 
@@ -86,7 +91,8 @@ impl Transactions {
         let is_checked = self.verifies(&sender, Defect::HangingOffsets);
         let token = is_checked.then(|| host.replicas.begin_verification(id, mark, sender.version)).flatten();
         let guards = token.map(|token| (id, token)).into_iter().collect();
-        self.begin(host, Verification { origin, sender, request: Held::Offsets(commit), guards, began: host.ctx.now });
+        let request = Held::Offsets(commit);
+        self.begin(host, Verification { origin, sender, request, guards, unverified: Vec::new(), began: host.ctx.now });
     }
 
     fn verifies(&self, sender: &TxnSender, lacking: Defect) -> bool {
@@ -142,7 +148,7 @@ impl Transactions {
 
     /// Appends what passed the verification and still has its guard, and refuses the rest.
     fn finish(&mut self, host: &mut Host<'_, '_>, verification: Verification, error: ErrorCode) {
-        let Verification { origin, sender, request, guards, .. } = verification;
+        let Verification { origin, sender, request, guards, unverified, .. } = verification;
         let refusal = |(id, token): (TopicPartition, GuardToken)| match error {
             ErrorCode::None => Some((id, host.replicas.check_guard(id, sender.producer, token).err()?)),
             error => Some((id, error)),
@@ -153,6 +159,15 @@ impl Transactions {
             error => produce_error(error, sender.version),
         };
         let mut refused: Vec<_> = guards.into_iter().filter_map(refusal).collect();
+        // While the request waited, its transaction may have ended in another partition, or this broker may have become
+        // its leader.
+        for (id, was_leader) in unverified {
+            if !was_leader && host.replicas.is_leader_of(id) {
+                refused.push((id, ErrorCode::NotLeaderOrFollower));
+            } else if let Err(error) = host.replicas.check_guard(id, sender.producer, GuardToken::SENTINEL) {
+                refused.push((id, error));
+            }
+        }
         match (request, refused.first()) {
             (Held::Produce(request, keys), _) => {
                 refused.iter_mut().for_each(|(_, error)| *error = translate(*error));

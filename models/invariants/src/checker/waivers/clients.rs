@@ -24,6 +24,8 @@ impl Waivers<'_> {
             Some("two processes share a broker id, so consumers may not reach the leaders")
         } else if self.stray_leader(partition).is_some() {
             Some("a leader that missed its removal still answers consumers")
+        } else if self.leaderless(partition).is_some() {
+            Some("a partition has lost every replica that may lead it")
         } else {
             let permit = self.stuck_offset(partition).and_then(|_| self.of(Subject::StableOffset(partition)));
             permit.map(|_| "a transaction that cannot end holds the last stable offset")

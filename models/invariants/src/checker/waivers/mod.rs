@@ -96,6 +96,9 @@ impl<'a> Waivers<'a> {
             Some(broker) => self.degraded(needed, needed).or_else(|| self.server(broker)),
             None => {
                 let mut brokers = roster.brokers.iter().filter(|(_, it)| roster.wanted(*it));
+                if roster.brokers.iter().any(|(_, it)| roster.is_lost(*it)) && brokers.clone().next().is_none() {
+                    return Some(Permit::TooFewSurvivingReplicas);
+                }
                 self.degraded(needed, needed).or_else(|| brokers.find_map(|(_, it)| self.server(*it)))
             }
         }

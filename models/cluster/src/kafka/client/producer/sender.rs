@@ -292,7 +292,7 @@ impl KafkaProducer {
         let follows_others = partition.first_sequence().is_some_and(|first| Some(first) < batch.base_sequence());
         (is_within_limits || self.must_keep(batch.indeterminate || follows_others || !is_definite_rejection(error)))
             && error != ErrorCode::DuplicateSequenceNumber
-            && self.transactions.can_retry(index, partition, batch, error)
+            && self.transactions.can_retry(index, partition, batch, error, self.delivery_timeout().is_some())
     }
 
     /// Returns whether a batch that fails permanently needs a new epoch (`TransactionManager.handleFailedBatch`). Once

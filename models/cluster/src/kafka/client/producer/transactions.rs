@@ -108,6 +108,7 @@ impl TransactionManager {
         partition: &PartitionState,
         batch: &ProducerBatch,
         error: ErrorCode,
+        can_expire: bool,
     ) -> bool {
         let (true, Some(base)) = (self.enabled, batch.base_sequence()) else { return is_retriable(error) };
         match error {
@@ -122,8 +123,9 @@ impl TransactionManager {
                 true
             }
             ErrorCode::OutOfOrderSequenceNumber => {
-                let waits_for_others =
-                    partition.unresolved.is_none() && (batch.sequence_reset || !partition.is_next(base));
+                // Java retries a renumbered batch until it expires. A client without that limit gets a new epoch.
+                let is_renumbered = batch.sequence_reset && can_expire;
+                let waits_for_others = partition.unresolved.is_none() && (is_renumbered || !partition.is_next(base));
                 if !waits_for_others && partition.unresolved.is_none_or(|next| next == base) {
                     // A real gap: the broker will never accept these sequences.
                     self.require_bump(index);

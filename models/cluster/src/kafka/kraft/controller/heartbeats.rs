@@ -56,6 +56,12 @@ impl Heartbeats {
         })
     }
 
+    /// Returns the brokers that were fenced because their sessions expired.
+    pub(super) fn expired(&self, now: Instant) -> Vec<BrokerId> {
+        let is_silent = |beat: &BrokerSession| beat.last_contact.is_some_and(|at| now.since(at) > self.session_timeout);
+        self.brokers.iter().filter(|(_, beat)| beat.fenced && is_silent(beat)).map(|(id, _)| *id).collect()
+    }
+
     /// Records a broker's registration.
     pub(super) fn register(&mut self, broker: BrokerId, fenced: bool, is_new: bool) {
         let known = self.brokers.get(&broker).copied().filter(|_| !is_new);

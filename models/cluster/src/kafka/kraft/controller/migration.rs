@@ -75,13 +75,20 @@ impl QuorumController {
             // Each decision builds on the earlier records, which `write` replays again.
             let before = self.active.as_ref()?.image.clone();
             let mut next = std::mem::take(&mut records);
-            let mut brokers = stale.iter().map(|(_, broker)| *broker).collect::<ChunkedSet<_>>().into_iter();
+            // A session in the quorum ends before the one in ZooKeeper, and fenced no replica while there was none.
+            let expired = self.active.as_ref()?.heartbeats.expired(ctx.now);
+            let brokers = stale.iter().map(|(_, broker)| *broker).chain(expired.iter().copied());
+            let mut brokers = brokers.collect::<ChunkedSet<_>>().into_iter();
             loop {
                 let image = &mut self.active.as_mut()?.image;
                 next.iter().for_each(|record| image.replay(record, raft.next_offset()));
                 records.append(&mut next);
                 let Some(broker) = brokers.next() else { break };
-                next = self.updates(|id, _| stale.contains(&(id, broker)), Some(broker), None, None);
+                next = if expired.contains(&broker) {
+                    self.without(broker)
+                } else {
+                    self.updates(|id, _| stale.contains(&(id, broker)), Some(broker), None, None)
+                };
             }
             records.extend(self.elect_for_leaderless());
             self.active.as_mut()?.image = before;

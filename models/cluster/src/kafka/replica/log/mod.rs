@@ -122,6 +122,14 @@ impl Log {
         self.generation
     }
 
+    /// Returns the offset of an earlier attempt of a batch that is older than those in the producer's state.
+    pub(super) fn find_forgotten(&self, batch: &RecordBatch) -> Option<u64> {
+        let mark = batch.producer.filter(|mark| self.producers().is_before_window(*mark))?;
+        let is_same = |known: &Arc<RecordBatch>| known.producer == Some(mark) && known.values == batch.values;
+        let all = self.read(self.log_start(), self.log_end(), u64::MAX, true);
+        all.into_iter().find(is_same).map(|known| known.base_offset)
+    }
+
     /// Sets the high watermark, clamped into the log. Returns whether it changed.
     pub(super) fn set_high_watermark(&mut self, value: u64) -> bool {
         let value = value.clamp(self.log_start, self.log_end);
