@@ -25,6 +25,8 @@ const STREAM: u64 = 11;
 /// Shortest `quiet_hold` with transactions. A closed connection retransmits with exponential backoff, so a request
 /// that a partition held up arrives up to this long after the heal.
 const LATE_ARRIVAL: Span = Span::from_secs(25);
+/// Producers besides a successor and a transform. Each costs more than it adds.
+const MAX_PRODUCERS: usize = 2;
 /// Range of the time at which a successor takes a transactional id over, in milliseconds.
 const TAKEOVER_MS: (u64, u64) = (500, 10_000);
 
@@ -49,7 +51,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
 fn configure_brokers(kafka: &mut Kafka, random: &mut Random) {
     let partitions = *random.pick(&[1, 2, 3]);
     let scan_ms = *random.pick(&[10_000, 10_000, 1_000]);
-    let has_short_sessions = kafka.is_kraft() && random.chance(1, 2);
+    let has_short_sessions = kafka.is_kraft() && random.chance(3, 4);
     let newest = kafka.release().map(KafkaRelease::protocol);
     for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
         config.inter_broker_protocol_version.take_if(|version| newest.is_some_and(|newest| *version > newest));
@@ -80,7 +82,7 @@ struct Draft<'a> {
 
 impl Draft<'_> {
     fn producers(&mut self, has_transactions: bool) {
-        let count = self.workload.producers.len();
+        let count = self.workload.producers.len().min(MAX_PRODUCERS);
         self.workload.producers.clear();
         for index in 0..count {
             let is_transactional = has_transactions && (index == 0 || self.random.chance(1, 2));
@@ -123,15 +125,17 @@ impl Draft<'_> {
             *in_flight = defaults.max_in_flight_requests_per_connection.min(*in_flight);
             config.enable_idempotence = true;
             let usual = defaults.transaction_timeout_ms;
+            // franz-go waits 5 s for fresh metadata before each retry, so its transactions may never fit a short one.
+            let timeouts = if client == ClientProfile::FranzGo { [usual; 4] } else { [usual, 20_000, 20_000, 8_000] };
             let limits = self.kafka.brokers.iter().map(|broker| broker.config.transaction_max_timeout_ms);
-            config.transaction_timeout_ms = limits.fold(*self.random.pick(&[usual, usual, 20_000, 8_000]), u32::min);
+            config.transaction_timeout_ms = limits.fold(*self.random.pick(&timeouts), u32::min);
         }
         config
     }
 
     fn transactions(&mut self) -> Transactions {
         Transactions {
-            commit_interval: Span::from_ms(*self.random.pick(&[100, 500, 1_000, 1_000, 3_000])),
+            commit_interval: Span::from_ms(*self.random.pick(&[200, 1_000, 2_000, 2_000, 5_000])),
             abort_ppm: *self.random.pick(&[0, 100_000, 300_000, 500_000]),
             max_version: match self.kafka.transaction_version() {
                 TxnVersion::V1 => Transactions::default().max_version,
@@ -145,7 +149,7 @@ impl Draft<'_> {
         // One standalone consumer reads everything, whatever happens to the groups.
         let alone = self.reader(has_transactions);
         self.workload.consumers = vec![ClientGroup::new(self.host(), 1, alone)];
-        if !has_transactions || self.random.chance(1, 3) {
+        if !has_transactions || self.random.chance(2, 3) {
             let is_committed = has_transactions && self.random.chance(3, 4);
             let reader = self.reader(is_committed);
             let config = configuration::member(reader, &mut self.random);
@@ -208,7 +212,7 @@ impl Draft<'_> {
         if config.rebalancing() == Rebalancing::Consumer {
             config.group_remote_assignor = self.random.chance(1, 4).then_some(ServerAssignor::Range);
         }
-        let is_static = self.random.chance(1, 3);
+        let is_static = self.random.chance(1, 2);
         for number in 1..=self.random.within(2, 3) {
             let own = ConsumerConfig { group_instance_id: Some(Text(format!("{name}-{number}"))), ..config.clone() };
             let own = if is_static && self.kafka.check_member(&own).is_ok() { own } else { config.clone() };

@@ -30,6 +30,11 @@ const SUPERVISOR: u64 = 5;
 /// A separate stream, so that this choice does not affect a configuration's other settings.
 const UNCLEAN: u64 = 7;
 
+/// Weights of 3, 4 and 5 voters.
+pub(super) const ANY_VOTERS: [u64; 3] = [45, 25, 30];
+/// The same where speed counts most. Every voter polls or pings twice a second.
+pub(super) const FEW_VOTERS: [u64; 3] = [73, 12, 15];
+
 /// Inter-broker protocol versions that differ in behaviour and imply no known bug.
 const PROTOCOLS: [&str; 6] = ["2.1", "2.4", "2.6", "2.7-IV1", "2.8", "3.2"];
 /// Partitions of `__consumer_offsets`. Kafka's default of 50 would only slow runs down.
@@ -41,23 +46,23 @@ const FIRST_CONTROLLER: Span = Span::from_secs(10);
 /// Interval between the writes of a ZooKeeper client application.
 const SESSION_PAUSE: (Span, Span) = (Span::from_ms(50), Span::from_secs(2));
 
-/// Applies the generated configuration of `config_number` to `scenario`.
-pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
+/// Applies the generated configuration of `config_number` to `scenario`. `voters` has the weights of 3, 4 and 5 voters.
+pub(super) fn generate(scenario: &mut Scenario, config_number: u64, voters: [u64; 3]) {
     let Some(quorum) = scenario.cluster.kafka.quorum.take_if(|_| !scenario.cluster.zookeeper.servers.is_empty()) else {
-        return generate_in_one_mode(scenario, config_number);
+        return generate_in_one_mode(scenario, config_number, voters);
     };
-    generate_in_one_mode(scenario, config_number);
+    generate_in_one_mode(scenario, config_number, voters);
     scenario.cluster.kafka.quorum = Some(quorum);
     super::migration::place_controllers(scenario, config_number);
 }
 
-fn generate_in_one_mode(scenario: &mut Scenario, config_number: u64) {
+fn generate_in_one_mode(scenario: &mut Scenario, config_number: u64, voters: [u64; 3]) {
     let stream = |entity| Random::new(config_number, Purpose::World, entity);
     let mut random = stream(CLUSTER);
     // Include tiny clusters: a lone broker wins every election, so it races with itself most often.
     let sizes = [1, 2, 3, 4, 5, 6][random.weighted(&[8, 12, 28, 32, 12, 8])];
     let brokers = if scenario.cluster.has_kafka() { sizes } else { 0 };
-    let servers = [3, 4, 5][random.weighted(&[45, 25, 30])];
+    let servers = [3, 4, 5][random.weighted(&voters)];
     let layout = layout::generate(scenario, brokers, servers, &mut random);
     let mut random = stream(SETTINGS);
     if let Some(quorum) = &mut scenario.cluster.kafka.quorum {

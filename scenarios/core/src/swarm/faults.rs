@@ -1,7 +1,7 @@
 //! Generates the chaos profile of a configuration: fault kinds, counts,
 //! durations and severities.
 
-use faultline_types::random::{Purpose, Random};
+use faultline_types::random::Random;
 use faultline_types::time::Span;
 
 use super::Profile;
@@ -10,7 +10,7 @@ use crate::scenario::Scenario;
 use crate::units::Share;
 
 /// RNG stream for a configuration's chaos profile.
-const STREAM: u64 = 0;
+pub(super) const STREAM: u64 = 0;
 
 /// Maximum number of compound faults in a configuration that has no other kinds.
 const MAX_COMPOUND_FAULTS: u32 = 3;
@@ -59,7 +59,7 @@ fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
             4 => Group::Stories.kinds(),
             _ => of([Group::Machines, Group::Disk]),
         },
-        Profile::Applications => match random.weighted(&[45, 25, 15, 15]) {
+        Profile::Applications => match random.weighted(&[68, 14, 9, 9]) {
             0 => Group::Applications.kinds(),
             1 => of([Group::Applications, Group::Wan, Group::Machines]),
             2 => of([Group::Applications, Group::Stories]),
@@ -71,10 +71,8 @@ fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
     kinds
 }
 
-/// Generates the chaos profile of a configuration.
-pub(super) fn generate(profile: Profile, scenario: &Scenario, config_number: u64) -> ChaosProfile {
-    let mut random = Random::new(config_number, Purpose::World, STREAM);
-    let random = &mut random;
+/// Generates a chaos profile for a configuration.
+pub(super) fn generate(profile: Profile, has_steps: bool, scenario: &Scenario, random: &mut Random) -> ChaosProfile {
     let mut kinds = kinds(profile, random);
     let migrates = profile == Profile::Operations && scenario.cluster.kafka.migrates();
     if migrates {
@@ -102,7 +100,7 @@ pub(super) fn generate(profile: Profile, scenario: &Scenario, config_number: u64
     let max_faults = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
     // A compound fault already has several parts, and is easiest to understand on its own.
     let only_compound = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
-    let has_operations = profile == Profile::Operations && scenario.cluster.has_kafka();
+    let has_operations = has_steps && scenario.cluster.has_kafka();
     // Under many faults, most steps would simply time out.
     let max_faults = if has_operations { max_faults.min(MAX_FAULTS_WITH_OPERATIONS) } else { max_faults };
     let max_faults =

@@ -4,18 +4,19 @@
 //! moment. So most configurations get a light load with bursts around the faults, and each run skips the idle time
 //! before its first fault and after its last.
 
-use faultline_types::random::{Purpose, Random};
+use faultline_types::kafka::group::config::Rebalancing;
+use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
-use crate::workload::Bursts;
+use crate::workload::{Bursts, ClientGroup};
 
 /// RNG stream for a configuration's load. It is separate, so that a configuration has the same cluster and faults under
 /// any load.
 const STREAM: u64 = 9;
 /// One configuration in this many keeps the scenario's full load, for the bugs that need volume.
-const FULL_LOAD: u64 = 32;
+const FULL_LOAD: u64 = 64;
 /// Partitions under a light load. Several are needed for every broker to lead one.
 const PARTITIONS: [u16; 4] = [2, 3, 5, 10];
 /// Records per second under a light load.
@@ -33,6 +34,68 @@ const SMALL_FETCH: u32 = 2_000;
 /// The first fault starts within this time after the warm-up. It is longer than a heartbeat interval, so the seeds of a
 /// configuration interrupt the heartbeats at different points.
 const LEAD_IN: Span = Span::from_secs(3);
+/// Upper limits of a thin configuration: its partitions, its steady and burst records per second, and the session
+/// timeout of its groups, for which every recovery may wait.
+const THIN_PARTITIONS: u16 = 5;
+const THIN_RATE: u32 = 4;
+const THIN_BURST_RATE: u32 = 40;
+const THIN_SESSION_MS: u32 = 20_000;
+/// Shortest interval between a thin configuration's queries of end offsets.
+const THIN_END_OFFSETS: Span = Span::from_secs(2);
+/// Longest stretched wait of an idle fetch, in milliseconds.
+const IDLE_WAIT_MS: u32 = 2_000;
+/// A stretched wait is at most this fraction of a timeout that it feeds.
+const WAITS_PER_TIMEOUT: u32 = 3;
+/// Stretched interval between the no-op records of an idle metadata log, in milliseconds.
+const NO_OP_INTERVAL_MS: u32 = 5_000;
+
+/// Returns whether a configuration has a light load.
+pub(super) fn is_light(config_number: u64) -> bool {
+    !Random::new(config_number, Purpose::World, STREAM).chance(1, FULL_LOAD)
+}
+
+/// Leaves out most idle traffic of most light configurations. Their faults are dense enough to keep the bursts going.
+/// Steady records and bursts together stay within `max_rate` records per second.
+pub(super) fn thin_out(scenario: &mut Scenario, config_number: u64, max_rate: u32) {
+    if Random::new(config_number, Purpose::World, named("idle traffic")).chance(1, 8) {
+        return;
+    }
+    scenario.limit_topics(scenario.workload.topics, THIN_PARTITIONS);
+    let workload = &mut scenario.workload;
+    workload.records_per_second = workload.records_per_second.min(THIN_RATE);
+    let burst_rate = THIN_BURST_RATE.min(max_rate - workload.records_per_second);
+    workload.bursts = (burst_rate > 0).then_some(Bursts { records_per_second: burst_rate, ..BURSTS });
+    workload.end_offsets_every = workload.end_offsets_every.map(|interval| interval.max(THIN_END_OFFSETS));
+    for ClientGroup { group, config, .. } in &mut workload.consumers {
+        // With KIP-848, the brokers set the timeout.
+        if group.is_some() && config.rebalancing() != Rebalancing::Consumer {
+            config.session_timeout_ms = config.session_timeout_ms.min(THIN_SESSION_MS);
+        }
+    }
+    stretch_idle_polls(scenario);
+}
+
+/// Lengthens the waits of idle fetches, well within the timeouts that they feed. A record still ends a wait at once.
+pub fn stretch_idle_polls(scenario: &mut Scenario) {
+    let stretch = |wait_ms: &mut u32, timeout_ms: u32| {
+        *wait_ms = IDLE_WAIT_MS.min(timeout_ms / WAITS_PER_TIMEOUT).max(*wait_ms);
+    };
+    let kafka = &mut scenario.cluster.kafka;
+    for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
+        let timeout_ms = config.replica_lag_time_max_ms.min(config.replica_socket_timeout_ms);
+        stretch(&mut config.replica_fetch_wait_max_ms, timeout_ms);
+    }
+    for config in scenario.workload.consumers.iter_mut().map(|group| &mut group.config) {
+        // A fetch that waits for more than one byte delays records.
+        if config.fetch_min_bytes <= 1 {
+            stretch(&mut config.fetch_max_wait_ms, config.request_timeout_ms);
+        }
+    }
+    // Zero turns the no-op records off.
+    if let Some(quorum) = kafka.quorum.as_mut().filter(|quorum| quorum.config.max_idle_interval_ms > 0) {
+        quorum.config.max_idle_interval_ms = quorum.config.max_idle_interval_ms.max(NO_OP_INTERVAL_MS);
+    }
+}
 
 /// Lightens the load of most configurations. The number of partitions and the rates never exceed the scenario's.
 pub(super) fn generate(scenario: &Scenario, config_number: u64) -> Scenario {

@@ -3,7 +3,7 @@
 //! A single profile with every fault kind enabled finds little: fault kinds mask each other, and different
 //! configurations reach different states. So each *configuration* (a generated cluster with its chaos profile)
 //! disables whole fault kinds and picks its own rates, sizes and settings. [`SEEDS_PER_WORLD`] consecutive seeds share
-//! a configuration. They differ only in their schedules and in randomness after the warm-up, so each configuration's
+//! a configuration. They differ only in their faults and in randomness after the warm-up, so each configuration's
 //! warm-up is computed once.
 //!
 //! The result is an ordinary [`Scenario`], which can be printed, run on its own and saved.
@@ -11,6 +11,7 @@
 //! See Groce et al., "Swarm Testing", ISSTA 2012.
 
 mod applications;
+mod conditions;
 mod configuration;
 mod faults;
 mod layout;
@@ -20,14 +21,17 @@ mod mirrors;
 pub mod mutate;
 mod operations;
 mod quorum;
+mod style;
 
 use std::sync::Arc;
 
 use faultline_types::id::ClusterId;
+use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
 pub use self::configuration::hold;
+use self::configuration::{ANY_VOTERS, FEW_VOTERS};
 use crate::chaos::Weights;
 use crate::nearest::{after_hint, hint};
 use crate::netem::Netem;
@@ -119,7 +123,8 @@ pub enum Configuration {
     /// Every seed runs the base scenario unchanged, with its own faults and expectations, like `sim run`.
     AsWritten,
     /// Like [`Self::Drawn`], but most configurations have a light load with bursts around the faults, and a run's fault
-    /// phase lasts only from its first fault to its last.
+    /// phase lasts only from its first fault to its last. A single cluster that does not migrate also gets random
+    /// delays and features, and each of its seeds a chaos profile of its own, which is usually dense.
     Varied,
     /// Like [`Self::Kept`], and every seed also keeps the scenario's steps and explicit faults. The generated faults
     /// fall around the steps.
@@ -175,6 +180,26 @@ impl Swarm {
         profile_word(self.profile, &self.base) == MIGRATION_PROFILE
     }
 
+    /// Returns whether configurations get `conditions` and seeds get a `style`. Mirrors and migrations take minutes,
+    /// so dense faults would meet little of them.
+    fn is_harsh(&self) -> bool {
+        self.configuration == Configuration::Varied
+            && self.base.others.is_empty()
+            && !self.base.cluster.kafka.migrates()
+    }
+
+    /// Returns whether a configuration has an operator's steps, and whether it has generated applications. Some of
+    /// either profile have both, so that an upgrade or a reassignment can meet a transaction.
+    fn steps_and_applications(&self, config_number: u64) -> (bool, bool) {
+        let mut random = Random::new(config_number, Purpose::World, named("both profiles"));
+        let has_both = self.is_harsh() && self.base.cluster.has_kafka() && random.chance(1, 5);
+        match self.profile {
+            Profile::Operations => (true, has_both),
+            Profile::Applications => (has_both, self.configuration.is_generated()),
+            _ => (false, false),
+        }
+    }
+
     /// Generates a configuration. Each of its seeds generates a schedule from its chaos profile.
     pub fn world(&self, config_number: u64) -> Scenario {
         let mut scenario = self.base.clone();
@@ -194,19 +219,25 @@ impl Swarm {
             scenario = load::generate(&scenario, config_number);
         }
         match self.configuration.is_generated() {
-            true if scenario.others.is_empty() => configuration::generate(&mut scenario, config_number),
+            true if self.is_harsh() => configuration::generate(&mut scenario, config_number, FEW_VOTERS),
+            true if scenario.others.is_empty() => configuration::generate(&mut scenario, config_number, ANY_VOTERS),
             true => scenario = generate_clusters(&scenario, config_number),
             false => {}
         }
-        if self.profile == Profile::Operations {
+        let (has_steps, has_applications) = self.steps_and_applications(config_number);
+        if has_steps {
             // Operations change the numbers of brokers and partitions. The recovery invariants follow them.
             scenario.expect.at_end.clear();
             if self.configuration.is_generated() && !self.migrates() {
                 operations::add_spares(&mut scenario, config_number);
             }
         }
-        if self.profile == Profile::Applications && self.configuration.is_generated() {
+        if has_applications {
             applications::generate(&mut scenario, config_number);
+        }
+        if self.is_harsh() && load::is_light(config_number) {
+            conditions::generate(&mut scenario, config_number);
+            load::thin_out(&mut scenario, config_number, self.base.workload.records_per_second);
         }
         scenario.description = format!(
             "Generated {} {config_number} of the profile `{}` on {}.",
@@ -214,7 +245,8 @@ impl Swarm {
             profile_word(self.profile, &self.base),
             self.base.name
         );
-        scenario.chaos = Some(faults::generate(self.profile, &scenario, config_number));
+        let random = &mut Random::new(config_number, Purpose::World, faults::STREAM);
+        scenario.chaos = Some(faults::generate(self.profile, has_steps, &scenario, random));
         scenario
     }
 
@@ -230,14 +262,20 @@ impl Swarm {
 
     /// Like [`Swarm::case`], for a configuration that is already generated.
     pub fn case_in(&self, configuration: Arc<Scenario>, seed: u64) -> Case {
+        let mut configuration = configuration;
+        if self.is_harsh() {
+            let chaos = style::chaos(self.profile, &configuration, seed);
+            Arc::make_mut(&mut configuration).chaos = Some(chaos);
+        }
         let mut schedule = Schedule::generate_and_adjust(&configuration, seed, |generated| {
             if self.configuration == Configuration::KeptSchedule {
                 operations::place_around_steps(generated, &configuration, seed);
             } else if self.migrates() && self.configuration != Configuration::AsWritten {
                 migration::add_runbook(generated, &configuration, seed);
+            } else if self.is_harsh() {
+                style::add_permanent_loss(generated, self.profile, &configuration, seed);
             }
         });
-        let mut configuration = configuration;
         if self.migrates() && schedule.end() > configuration.phases.faults {
             Arc::make_mut(&mut configuration).phases.faults = Span::from_secs(schedule.end().as_ms() / 1_000 + 1);
         }
@@ -265,7 +303,7 @@ fn generate_clusters(base: &Scenario, config_number: u64) -> Scenario {
         let mut scenario = base.seen_from(cluster);
         scenario.others.clear();
         let name = std::mem::take(&mut scenario.cluster_name);
-        configuration::generate(&mut scenario, config_number + CLUSTER_SEED_STRIDE * u64::from(cluster.0));
+        configuration::generate(&mut scenario, config_number + CLUSTER_SEED_STRIDE * u64::from(cluster.0), ANY_VOTERS);
         (name, scenario)
     };
     let between =

@@ -161,7 +161,7 @@ fn a_kept_configuration_leaves_the_cluster_unchanged() {
 }
 
 #[test]
-fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
+fn a_varied_case_has_less_load_than_a_steady_one_and_no_idle_time() {
     for base in ["stretch-cluster", "kraft-stretch-cluster", "mirror-wan-cut", "zookeeper-2-2-cut"] {
         let steady = swarm(base, Profile::Everything);
         let varied = Swarm { configuration: Configuration::Varied, ..steady.clone() };
@@ -172,7 +172,7 @@ fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
             let is_sampled = seed % sweeps::either(10, 1) == 0;
             assert!(!is_sampled || short.scenario.round_trips(), "{base}, seed {seed}");
             assert_eq!(crate::schedule::Schedule::draw(&short.scenario, seed), short.schedule, "{base}, seed {seed}");
-            assert_eq!(short.scenario.topology, long.scenario.topology);
+            assert_eq!(short.scenario.topology.sites, long.scenario.topology.sites);
             assert!(short.schedule.faults.first().is_none_or(|first| first.at < Span::from_secs(3)));
             assert!(short.scenario.phases.faults - short.schedule.end() <= Span::from_secs(1));
             let most = &long.scenario.workload;
@@ -186,6 +186,35 @@ fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
             assert!((1..15).contains(&full) && bursts > 70, "{base}: {full} at full load, {bursts} with bursts");
         }
     }
+}
+
+#[test]
+fn varied_cases_have_both_styles_and_every_condition_and_can_be_written_as_files() {
+    const CONDITIONS: [&str; 9] = [
+        "fsync",
+        "thread_delay",
+        "log.retention.ms",
+        "log.cleanup.policy: compact",
+        "replica.selector.class",
+        "initial_controllers",
+        "for: forever",
+        "transactions:",
+        "step: ",
+    ];
+    let swarm = Swarm { configuration: Configuration::Varied, ..swarm("kraft-stretch-cluster", Profile::Applications) };
+    let mut unused = BTreeSet::from(CONDITIONS);
+    let (mut dense, mut long, mut slow) = (0, 0, 0);
+    for case in (0..80).map(|number| swarm.case(number * 9)) {
+        let text = case.scenario.to_yaml();
+        assert_eq!(Scenario::parse("case", &text).as_ref(), Ok(&*case.scenario), "{text}");
+        unused.retain(|word| !text.contains(word));
+        let faults = &case.schedule.faults;
+        dense += usize::from(faults.len() >= 8);
+        long += usize::from(faults.iter().any(|it| !it.is_permanent() && it.duration > Span::from_secs(60)));
+        slow += usize::from(case.scenario.topology.lan.delay > Span::from_ms(20));
+    }
+    assert_eq!(unused, BTreeSet::new());
+    assert!(dense > 40 && long > 0 && slow > 20, "{dense} dense, {long} long, {slow} slow");
 }
 
 #[test]

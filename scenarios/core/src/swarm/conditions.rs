@@ -1,0 +1,151 @@
+//! Varies the conditions under which a generated cluster runs: the speed of its links, disks and threads, and the
+//! features that most clusters leave off.
+//!
+//! A race needs two events within one round trip, one fsync or one wait for a core. Slower conditions widen those
+//! windows at no cost, since a run's price is its number of events.
+
+use faultline_types::kafka::cleanup::config::Ratio;
+use faultline_types::kafka::config::{BrokerConfig, ReplicaSelector, Text};
+use faultline_types::random::{Purpose, Random, named};
+use faultline_types::time::Span;
+
+use crate::netem::Netem;
+use crate::scenario::Scenario;
+
+/// Range of the one-way delay within a slow site, in microseconds. The upper end is a link between continents.
+const SLOW_LINK_US: (u64, u64) = (4_000, 200_000);
+/// Least one-way delay between slow sites, in microseconds.
+const MIN_WAN_US: u64 = 15_000;
+/// Range of a slow disk's fsync, in microseconds.
+const SLOW_FSYNC_US: (u64, u64) = (2_000, 60_000);
+/// Range of a busy host's longest wait for a core, in microseconds.
+const THREAD_DELAY_US: (u64, u64) = (3_000, 100_000);
+/// Sequential messages and fsyncs until a new cluster serves its clients.
+const START_UP_STEPS: u64 = 60;
+/// The same, for the elections and ISR changes that follow an expired session.
+const AFTERMATH_STEPS: u64 = 10;
+/// Segment size at which a light load rolls a segment every few seconds.
+const SMALL_SEGMENT: u32 = 4_000;
+
+/// Applies the conditions of `config_number` to a generated cluster and its clients.
+pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
+    let random = &mut Random::new(config_number, Purpose::World, named("conditions"));
+    let mut step = Span::ZERO;
+    if random.chance(7, 8) {
+        step += slow_links(scenario, random);
+    }
+    if random.chance(1, 3) {
+        step += slow_disks(scenario, random);
+    }
+    if random.chance(1, 3) {
+        let delay = log_us(THREAD_DELAY_US, random);
+        for host in &mut scenario.topology.hosts {
+            host.thread_delay = delay;
+        }
+    }
+    scenario.phases.warm_up += whole_seconds(step * START_UP_STEPS);
+    scenario.phases.quiet_hold += whole_seconds(step * AFTERMATH_STEPS);
+
+    if !scenario.cluster.has_kafka() {
+        return;
+    }
+    if random.chance(1, 12) {
+        shorten_retention(scenario, random);
+    } else if random.chance(1, 12) {
+        compact(scenario, random);
+    }
+    if random.chance(1, 10) {
+        fetch_from_followers(scenario);
+    }
+    if random.chance(1, 4) {
+        make_quorum_dynamic(scenario, random);
+    }
+}
+
+/// Slows all links down, and returns the longest delay.
+fn slow_links(scenario: &mut Scenario, random: &mut Random) -> Span {
+    let lan = log_us(SLOW_LINK_US, random);
+    let wan = log_us(((lan.as_ns() / 1_000).max(MIN_WAN_US), SLOW_LINK_US.1), random);
+    let slow = |netem: &mut Netem, delay: Span| (netem.delay, netem.jitter) = (delay, delay / 4);
+    slow(&mut scenario.topology.lan, lan);
+    for link in &mut scenario.topology.links {
+        slow(&mut link.netem, wan);
+    }
+    wan
+}
+
+/// Gives each host a disk of its own speed, and returns the longest fsync.
+fn slow_disks(scenario: &mut Scenario, random: &mut Random) -> Span {
+    let mut longest = Span::ZERO;
+    for host in &mut scenario.topology.hosts {
+        let fsync = log_us(SLOW_FSYNC_US, random);
+        (host.disk.fsync, host.disk.fsync_jitter) = (fsync, fsync / 2);
+        longest = longest.max(fsync * 2);
+    }
+    longest
+}
+
+/// Lets retention delete records that an absent follower has yet to fetch.
+fn shorten_retention(scenario: &mut Scenario, random: &mut Random) {
+    let retention_ms = *random.pick(&[4_000, 15_000]);
+    for config in brokers(scenario) {
+        config.log_segment_bytes = SMALL_SEGMENT;
+        config.log_retention_ms = Some(retention_ms);
+        config.log_retention_check_interval_ms = 1_000;
+    }
+}
+
+/// Compacts the topics within seconds, over few keys.
+fn compact(scenario: &mut Scenario, random: &mut Random) {
+    for config in brokers(scenario) {
+        (config.log_cleanup_policy.compacts, config.log_cleanup_policy.deletes) = (true, false);
+        config.log_segment_bytes = SMALL_SEGMENT;
+        config.log_cleaner_backoff_ms = 1_000;
+        config.log_cleaner_min_cleanable_ratio = Ratio::ZERO;
+    }
+    let keys = *random.pick(&[2, 20]);
+    for producer in &mut scenario.workload.producers {
+        producer.config.record_keys = Some(keys);
+    }
+}
+
+/// Lets consumers read from a replica in their own site (KIP-392).
+fn fetch_from_followers(scenario: &mut Scenario) {
+    if scenario.cluster.kafka.release().is_some_and(|release| !release.has("2.4.0")) {
+        return;
+    }
+    for config in brokers(scenario) {
+        config.replica_selector_class = Some(ReplicaSelector::RackAware);
+    }
+    for consumer in &mut scenario.workload.consumers {
+        consumer.config.client_rack = Some(Text(scenario.topology.site_name_of(consumer.host).to_owned()));
+    }
+}
+
+/// Replaces a static quorum with a dynamic one (KIP-853), whose voters the faults may then change.
+fn make_quorum_dynamic(scenario: &mut Scenario, random: &mut Random) {
+    let kafka = &mut scenario.cluster.kafka;
+    if !kafka.is_kraft() || !kafka.kraft_release().changes_voters() {
+        return;
+    }
+    let Some(quorum) = &mut kafka.quorum else { return };
+    let mut voters: Vec<_> = quorum.controllers.iter().map(|controller| controller.id).collect();
+    // The last controller may begin on standby.
+    if voters.len() > 3 && random.chance(1, 2) {
+        voters.pop();
+    }
+    quorum.initial = Some(voters);
+}
+
+fn brokers(scenario: &mut Scenario) -> impl Iterator<Item = &mut BrokerConfig> {
+    scenario.cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.config)
+}
+
+/// Picks a log-uniform span in whole tenths of a millisecond, which keeps scenario files readable.
+fn log_us((low, high): (u64, u64), random: &mut Random) -> Span {
+    Span::from_us(random.log_uniform(low, high) / 100 * 100)
+}
+
+fn whole_seconds(span: Span) -> Span {
+    Span::from_secs(span.as_ms().div_ceil(1_000))
+}
