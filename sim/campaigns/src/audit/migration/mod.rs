@@ -1,5 +1,6 @@
 //! The audit of a migration from ZooKeeper to KRaft: its blockers, and the standard failures in each of its phases.
 
+mod lead_in;
 mod phases;
 
 use std::collections::BTreeSet;
@@ -16,13 +17,14 @@ use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::migration::NEWEST_VERSION;
 use faultline_types::time::Span;
 
+use self::lead_in::LeadIns;
 pub use self::phases::Phase;
 use self::phases::Row;
 use super::analysis::{Analysis, Problem};
 use super::failure::{Failure, slug};
 use super::sample::Sample;
 use super::subject::Subject;
-use super::{Audit, Executor, Goal, Interrupted, Outcome, attribute, trial};
+use super::{Audit, Executor, Goal, Interrupted, Outcome, attribute, evaluate};
 
 /// A migration, ready to run.
 #[derive(Clone, Debug)]
@@ -121,13 +123,22 @@ impl Rehearsal {
         let (goal, phases) = (audit.goal, Phase::ALL.len());
         let failures = self.failures(goal);
         let (first, each) = (audit.seeds.start, audit.seeds.end - audit.seeds.start);
-        let task = |index: u64| trial(&failures[(index / each) as usize].1, first + index % each);
-        let trials = (audit.executor)(failures.len() as u64 * each, &task)?;
+        // The runs go by phase, then by seed, then by row, so that those with the same lead-in follow each other.
+        let (rows, lead_ins) = (self.rows.len(), LeadIns::default());
+        let task = |index: u64| {
+            let (row, column) = (index as usize % rows, index / rows as u64);
+            let (phase, seed) = ((column / each) as usize, first + column % each);
+            let (_, failure) = &failures[row * phases + phase];
+            evaluate(failure, seed, &lead_ins.run(&failure.scenario, seed))
+        };
+        let all = (audit.executor)(failures.len() as u64 * each, &task)?;
         let mut cells = Vec::new();
-        for (index, ((_, failure), trials)) in failures.iter().zip(trials.chunks(each as usize)).enumerate() {
+        for (index, (_, failure)) in failures.iter().enumerate() {
+            let of_phase = all.iter().skip(index % phases * each as usize * rows);
+            let trials: Vec<_> = of_phase.skip(index / phases).step_by(rows).take(each as usize).cloned().collect();
             let (row, phase) = (&self.rows[index / phases], Phase::ALL[index % phases]);
             let goal = Goal { survive: Vec::from_iter(row.is_covered.then_some(failure.kind)), ..goal.clone() };
-            let mut outcome = Audit { goal: &goal, seeds: audit.seeds.clone(), ..*audit }.outcome(failure, trials);
+            let mut outcome = Audit { goal: &goal, seeds: audit.seeds.clone(), ..*audit }.outcome(failure, &trials);
             let failed_step = trials.iter().find_map(|it| it.failed_step.clone());
             let is_unfinished = failed_step.is_some() && row.failure.scenario.faults.is_empty();
             // A run can miss a race that the analysis of all partitions has found. KRaft has voters of its own.
