@@ -39,9 +39,18 @@ CAMPAIGNS = (
     ("--scenario kraft-stretch-cluster", 1000),
     ("three-zones", 1000),
     ("three-zones --keep-configuration --topics 1 --partitions 6 --rate 10 --max-lost 0", 200),
+    ("three-zones --fault-budget one-site --allow known-bugs --max-lost 0", 512),
     ("--scenario mirror-wan-cut", 200),
     ("--steady", 200),
 )
+# A list of rare known bugs in `pools/`, the scenario and the profile that it is searched with.
+POOLS = (
+    ("zookeeper", "stretch-cluster", "everything"),
+    ("applications", "kraft-stretch-cluster", "applications"),
+    ("operations", "kraft-stretch-cluster", "operations"),
+)
+# No pool was tuned on these seeds.
+FIRST_POOL_SEED = 900_000
 # Name, data file and number of seeds. The seeds are those of `.ci/run`.
 VALIDATED = (
     ("ZooKeeper 3.8.0", "zookeeper-3.8.0", 50),
@@ -309,6 +318,22 @@ def bug_search(session: Session) -> None:
     session.publish("docs/findings/bug-search.md", "hunts", body, f"From `sim defects hunt {options}`.")
 
 
+def pools(session: Session) -> None:
+    """Measure the finds per CPU second in each pool of rare bugs."""
+    seeds = f"{FIRST_POOL_SEED}..{FIRST_POOL_SEED + (8 if session.quick else 2048)}"
+    rows = []
+    for name, scenario, profile in POOLS:
+        bugs = (REPOSITORY / f"benches/pools/{name}.txt").read_text().split()
+        options = f"--scenario {scenario} --profile {profile} --pool {seeds} --jobs 1 --format json"
+        output = session.sim(f"defects hunt {' '.join(bugs)} {options}")
+        result = output.line("pool")
+        found = [f"`{line['defect']}` {line['clusters']}" for line in output.lines("finds") if line["clusters"]]
+        rate = f"{result['finds_per_cpu_second']:.2f}"
+        rows.append([f"`{name}`", rate, f"{result['found']} of {len(bugs)}", ", ".join(found)])
+    body = table(["pool", "finds per CPU second", "bugs found", "finds by bug"], rows)
+    session.publish("docs/findings/bug-search.md", "pools", body, f"From `sim defects hunt BUGS --pool {seeds}`.")
+
+
 def search_conditions(line: Json) -> str:
     """Describe the faults and settings with which a bug was searched."""
     faults = line["profile"]
@@ -523,6 +548,7 @@ PARTS: dict[str, Callable[[Session], None]] = {
     "screenshot": screenshot,
     "validation": validation,
     "bug-search": bug_search,
+    "pools": pools,
 }
 
 

@@ -13,7 +13,7 @@ use faultline_types::defect::Defect;
 
 use super::args::Format;
 use super::campaign::Work;
-use super::hunt::HuntArgs;
+use super::hunt::{HuntArgs, PoolArgs};
 use super::table::{Column, Table, numbers, words};
 use super::{Exit, Failure, campaign, hunt, input, output};
 
@@ -49,11 +49,11 @@ pub struct VerifyArgs {
 ///
 /// # Errors
 /// There is no such scenario, or the output cannot be written.
-pub(super) fn defects(command: &DefectsCommand) -> Result<Exit, Failure> {
+pub(super) fn defects(command: &DefectsCommand, more: &PoolArgs) -> Result<Exit, Failure> {
     match command {
         DefectsCommand::List => list(&mut output::report(Format::Text)),
         DefectsCommand::Verify(args) => verify(args),
-        DefectsCommand::Hunt(args) => hunt::hunt(args),
+        DefectsCommand::Hunt(args) => hunt::hunt(args, more),
     }
 }
 

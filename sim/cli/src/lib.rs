@@ -149,6 +149,7 @@ impl From<std::io::Error> for Failure {
 struct MoreArgs {
     of_audit: audit::MoreArgs,
     of_fuzz: fuzz::SubjectArgs,
+    of_hunt: hunt::PoolArgs,
     of_bridge: bridge::MoreArgs,
     of_serve: serve::args::MoreArgs,
     of_shrink: shrink::MoreArgs,
@@ -177,6 +178,7 @@ fn parse() -> (Cli, Gates, MoreArgs) {
         let more = MoreArgs {
             of_audit: of_command(&matches, "audit")?,
             of_fuzz: of_command(&matches, "fuzz")?,
+            of_hunt: hunt::PoolArgs::read(&matches)?,
             of_bridge: bridge::MoreArgs::read(&matches)?,
             of_serve: of_command(&matches, "serve")?,
             of_shrink: of_command(&matches, "shrink")?,
@@ -189,7 +191,7 @@ fn parse() -> (Cli, Gates, MoreArgs) {
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
     cluster::forget_files();
-    let (cli, gates, MoreArgs { mut of_audit, of_fuzz, of_bridge, of_serve, of_shrink }) = parse();
+    let (cli, gates, MoreArgs { mut of_audit, of_fuzz, of_hunt, of_bridge, of_serve, of_shrink }) = parse();
     logging::init();
     let carried_out = std::panic::catch_unwind(move || match cli.command {
         None => {
@@ -221,7 +223,7 @@ pub fn main() -> ExitCode {
         Some(Command::Laws(args)) => invariants::invariants(&args),
         Some(Command::Bridge(command)) => bridge::bridge(&command, &of_bridge),
         Some(Command::Scenarios(command)) => scenarios::scenarios(&command),
-        Some(Command::Defects(command)) => defects::defects(&command),
+        Some(Command::Defects(command)) => defects::defects(&command, &of_hunt),
         Some(Command::Completions(args)) => shell::completions(&args),
         Some(Command::Man(args)) => shell::man(&args),
         Some(Command::KubernetesPod(args)) => kubernetes::pod::pod(&args),

@@ -57,8 +57,13 @@ pub(super) fn merge(args: &MergeArgs, gates: &Gates) -> Result<Exit, Failure> {
         shards.iter().try_for_each(|shard| check_metrics(shard, &limits))?;
     }
     shards.write(out)?;
-    let notice = builds::is_early_release(&spec.build)
-        .then(|| "the shards' build did not store their command, so commands name their stored scenario".to_owned());
+    let notice = if builds::is_early_release(&spec.build) {
+        Some("the shards' build did not store their command, so commands name their stored scenario".to_owned())
+    } else if spec.build == faultline_report::build_identity() || Options::of(&spec).sparse_pace {
+        crate::fuzz::pace_notice(Options::of(&spec), &limits, &base)
+    } else {
+        None
+    };
     let request = Request { spec, repeat, notice };
     let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
     let ran = triage(&mut session, &request.spec, limits);

@@ -11,8 +11,8 @@ fn hunt(arguments: &str) -> Vec<Value> {
 
 #[test]
 fn finds_are_counted_by_the_help_that_their_search_got() {
-    let lines = hunt("stale-hw-after-full-truncation commit-blocks-join controller-vacancy-missed --within 128");
-    assert_eq!(lines[0]["settings"][0], "log.segment.bytes=4000");
+    let lines = hunt("unfence-needs-log-end offsets-applied-late controller-vacancy-missed --within 128");
+    assert_eq!(lines[0]["settings"][0], "kafka.version=3.9.1");
     assert_eq!(lines[1]["profile"], "applications");
     assert_eq!(lines[2]["kinds"], json!(["delete-controller"]));
     assert_eq!(lines[3]["found_by_scope"], json!({"generated": 1, "scenario": 1, "narrowed": 1}));
@@ -22,4 +22,16 @@ fn finds_are_counted_by_the_help_that_their_search_got() {
 fn a_profile_selects_generated_clusters() {
     let line = &hunt("controller-vacancy-missed --profile wan --within 1")[0];
     assert_eq!(json!([line["scope"], line["profile"], line["kinds"]]), json!(["generated", "wan", []]));
+}
+
+#[test]
+fn a_pool_attributes_each_failure_to_one_of_its_bugs() {
+    let line = "defects hunt no-min-isr forgotten-fetched-epoch --pool 0..16 --format json";
+    let lines = parse_lines(&text(&sim_line(test_dir().path(), line)));
+    let [common, unreachable, summary] = &lines[..] else { panic!("{lines:?}") };
+    assert!(common["seeds"].as_array().unwrap().len() > 2, "{common}");
+    assert!(common["clusters"] == 1 || common["clusters"] == 2, "{common}");
+    assert_eq!(unreachable["seeds"], json!([]));
+    assert_eq!((&summary["schedules"], &summary["finds"]), (&json!(16), &common["clusters"]));
+    assert!(summary["finds_per_cpu_second"].as_f64().unwrap() > 0.0);
 }

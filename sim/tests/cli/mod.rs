@@ -9,6 +9,7 @@ mod bootstrap;
 mod bug_search;
 mod chains;
 mod comparisons;
+mod cross_check;
 mod findings;
 mod first_screen;
 mod gates;

@@ -1,5 +1,6 @@
 //! `sim fuzz` on a user's own cluster, with and without a fault budget.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -175,7 +176,81 @@ fn a_budget_belongs_to_its_campaign_and_must_fit_the_cluster() {
     assert_refused(&fuzz("one-site --out campaign"), "fault budget: was one-host, now one-site");
     assert_refused(&fuzz("3-sites"), "fewer than the 3 sites");
     assert_refused(&fuzz("one-rack"), "expected one-host, one-site");
-    assert_refused(&fuzz("one-host --profile operations"), "an operator's steps");
+}
+
+#[test]
+fn a_budget_puts_one_incident_among_the_steps_and_generates_only_safe_ones() {
+    let dir = test_dir();
+    write(
+        dir.path(),
+        "roll.yaml",
+        "base: three-zones\nschedule: {faults: [], steps: [{at: 5s, step: rolling-restart}]}\n",
+    );
+    let show = |flags: &str, seed: u64| {
+        let line = format!("fuzz {flags} --fault-budget one-host --show --seeds {seed}..{}", seed + 1);
+        Scenario::parse("", &assert_exit(&sim_line(dir.path(), &line), 0)).unwrap().faults
+    };
+    let (steps, faults): (Vec<_>, Vec<_>) =
+        show("roll.yaml --keep-schedule", 0).into_iter().partition(|it| it.fault.operation().is_some());
+    assert_eq!(steps.len(), 1);
+    assert!(!faults.is_empty() && faults.iter().all(|fault| !fault.is_permanent()));
+
+    let generated = (0..12).flat_map(|seed| show("three-zones --profile operations", seed));
+    let words: BTreeSet<&str> = generated.filter_map(|planned| Some(planned.fault.operation()?.word())).collect();
+    assert!(words.contains("reassign"), "{words:?}");
+    assert!(words.iter().all(|word| !["set-config", "delete-topic", "replace-broker"].contains(word)), "{words:?}");
+
+    let fuzz = |flags: &str| {
+        let line = format!("fuzz roll.yaml --keep-schedule --rate 8 --fault-budget one-host --max-lost 0 {flags}");
+        sim_line(dir.path(), &line)
+    };
+    assert_contains(&assert_exit(&fuzz("--seeds 0..4"), 0), &["one incident"]);
+    assert_contains(&assert_exit(&fuzz("--seeds 8..16 --set acks=1"), 1), &["DATA LOSS"]);
+}
+
+#[test]
+fn a_gate_on_a_duration_gets_the_exact_pace_and_a_stored_campaign_keeps_its_own() {
+    let dir = test_dir();
+    let fuzz = |flags: &str| {
+        assert_exit(&sim_line(dir.path(), &format!("fuzz three-zones --fault-budget one-host --seeds 8..9 {flags}")), 0)
+    };
+    let pace = |flags: &str| {
+        let scenario = Scenario::parse("", &fuzz(&format!("{flags} --show"))).unwrap();
+        (scenario.workload.records_per_second, scenario.cluster.kafka.brokers[0].config.replica_fetch_wait_max_ms)
+    };
+    assert_eq!(pace("--max-lost 0"), (2, 2_000));
+    assert_eq!(pace("--max-outage 10m"), (8, 500));
+
+    assert_contains(&fuzz("--max-lost 0 --out campaign"), &["1 of 1 schedule", "longer idle polls"]);
+    assert_contains(&fuzz("--max-outage 10m --out campaign"), &["keeps its sparse pace"]);
+    // The commands of that report name this file, which must repeat the stored run.
+    let line = "fuzz campaign/campaign-scenario.yaml --seeds 8..9 --max-outage 10m --out again";
+    assert_contains(&assert_exit(&sim_line(dir.path(), line), 0), &["keeps its sparse pace"]);
+    let fingerprint = |name: &str| {
+        let results = std::fs::read_to_string(dir.path().join(name).join("results.jsonl")).unwrap();
+        parse_lines(&results)[0]["fingerprint"].clone()
+    };
+    assert_eq!(fingerprint("again"), fingerprint("campaign"));
+}
+
+#[test]
+fn a_seed_without_a_diagnosis_has_the_metrics_of_a_run_with_one() {
+    let dir = test_dir();
+    let campaign = "fuzz three-zones --fault-budget one-site --max-lost 0";
+    assert_exit(&sim_line(dir.path(), &format!("{campaign} --seeds 8..12 --out campaign")), 0);
+    let results = parse_lines(&std::fs::read_to_string(dir.path().join("campaign/results.jsonl")).unwrap());
+    assert!(results.iter().any(|result| result["metrics"]["write_outage_ns"] != 0));
+    for result in results {
+        let seed = result["seed"].as_u64().unwrap();
+        let line = format!("{campaign} --seeds {seed}..{} --show", seed + 1);
+        write(dir.path(), "case.yaml", assert_exit(&sim_line(dir.path(), &line), 0));
+        let line = format!("run case.yaml --seed {seed} --start-up-seed 1 --format json");
+        let lines = parse_lines(&assert_exit(&sim_line(dir.path(), &line), 0));
+        let diagnosed = lines.iter().find(|line| line.get("write_outage_ns").is_some()).unwrap();
+        for metric in ["status", "write_outage_ns", "read_outage_ns", "recovery_ns", "availability_ppm"] {
+            assert_eq!(result["metrics"][metric], diagnosed[metric], "{metric} of seed {seed}");
+        }
+    }
 }
 
 #[test]

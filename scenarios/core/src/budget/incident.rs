@@ -37,38 +37,44 @@ pub fn incidents(
     accepted: IsrRisks,
     seed: u64,
 ) -> Vec<Incident> {
-    let random = Random::new(seed, Purpose::Schedule, named("incidents"));
-    let mut generator = Generator { configuration, servers: Servers::of(configuration), accepted, random };
+    let mut generator = Generator::new(configuration, accepted, seed);
     let count = 1 + generator.random.weighted(&[6, 3, 1]);
-    let has_all_kinds = matches!(profile, Profile::Everything | Profile::Applications);
-    let incident = |number| {
-        let victims = generator.servers.choose(budget, &mut generator.random);
-        let mut faults = match generator.random.below(10) {
-            0 | 1 if has_all_kinds && number == count => generator.permanent_loss(&victims),
-            2 | 3 if has_all_kinds => generator.stranded_leader(),
-            4 if has_all_kinds => match generator.exposed(&victims, budget) {
-                Some(exposed) => generator.lost_last_copy(&exposed, number == count),
-                None => generator.of_profile(&victims),
-            },
-            _ => generator.of_profile(&victims),
-        };
-        if faults.is_empty() {
-            let isolation = Fault::cut(Route::mutual(victims, Vec::new()));
-            faults.push(Planned::new(Span::ZERO, generator.span(1_000, 60_000), isolation));
-        }
-        Incident { pause: generator.span(200, MAX_PAUSE_MS), faults }
-    };
-    (1..=count).map(incident).collect()
+    (1..=count).map(|number| generator.incident(profile, budget, number == count)).collect()
 }
 
-struct Generator<'a> {
+pub(super) struct Generator<'a> {
     configuration: &'a Scenario,
     servers: Servers<'a>,
     accepted: IsrRisks,
     random: Random,
 }
 
-impl Generator<'_> {
+impl<'a> Generator<'a> {
+    pub(super) fn new(configuration: &'a Scenario, accepted: IsrRisks, seed: u64) -> Self {
+        let random = Random::new(seed, Purpose::Schedule, named("incidents"));
+        Self { configuration, servers: Servers::of(configuration), accepted, random }
+    }
+
+    /// Generates the next incident. Only the last may be permanent.
+    pub(super) fn incident(&mut self, profile: Profile, budget: FaultBudget, is_last: bool) -> Incident {
+        let has_all_kinds = matches!(profile, Profile::Everything | Profile::Operations | Profile::Applications);
+        let victims = self.servers.choose(budget, &mut self.random);
+        let mut faults = match self.random.below(10) {
+            0 | 1 if has_all_kinds && is_last => self.permanent_loss(&victims),
+            2 | 3 if has_all_kinds => self.stranded_leader(),
+            4 if has_all_kinds => match self.exposed(&victims, budget) {
+                Some(exposed) => self.lost_last_copy(&exposed, is_last),
+                None => self.of_profile(&victims),
+            },
+            _ => self.of_profile(&victims),
+        };
+        if faults.is_empty() {
+            let isolation = Fault::cut(Route::mutual(victims, Vec::new()));
+            faults.push(Planned::new(Span::ZERO, self.span(1_000, 60_000), isolation));
+        }
+        Incident { pause: self.span(200, MAX_PAUSE_MS), faults }
+    }
+
     fn span(&mut self, low_ms: u64, high_ms: u64) -> Span {
         Span::from_ms(self.random.within(low_ms, high_ms))
     }
@@ -94,11 +100,22 @@ impl Generator<'_> {
         hosts.map(|host| Planned::permanent(Span::ZERO, crash(host))).collect()
     }
 
-    /// Cuts a broker off from its followers until its ISRs have shrunk, and then kills it.
+    /// Cuts a broker off from its followers until its ISRs have shrunk, and then kills it. Sometimes half of them go
+    /// first, so that an unclean election can pick one that lacks acknowledged records.
     fn stranded_leader(&mut self) -> Vec<Planned> {
         let Some((process, route)) = self.servers.broker(&mut self.random) else { return Vec::new() };
-        let (cut, shrunk) = self.cut_replication(route);
-        vec![cut, Planned::new(shrunk, self.span(5_000, 40_000), Fault::Kill { process })]
+        let (cut, shrunk) = self.cut_replication(route.clone());
+        let mut faults = vec![cut, Planned::new(shrunk, self.span(5_000, 40_000), Fault::Kill { process })];
+
+        let mut first = route.to.clone();
+        if first.len() > 1 && self.random.chance(1, 3) {
+            self.random.shuffle(&mut first);
+            first.truncate(first.len() / 2);
+            let (early, head_start) = self.cut_replication(Route { to: first, ..route });
+            faults.iter_mut().for_each(|fault| fault.at += head_start);
+            faults.insert(0, early);
+        }
+        faults
     }
 
     /// Cuts the victims off from their followers until their ISRs have shrunk, and then destroys their data. The
@@ -140,6 +157,7 @@ impl Generator<'_> {
         let Self { configuration, servers, random, .. } = self;
         let Some(chaos) = &configuration.chaos else { return Vec::new() };
         let mut generated = chaos.draw(configuration, random.below(u64::MAX));
+        generated.retain(|planned| planned.fault.operation().is_none());
         generated.truncate(random.within(1, 3 + victims.len() as u64) as usize);
         generated.sort_by_key(|planned| planned.at);
         let mut faults: Vec<Planned> = Vec::new();

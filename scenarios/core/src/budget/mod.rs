@@ -5,6 +5,7 @@
 
 mod exposure;
 mod incident;
+mod steps;
 mod victims;
 
 use std::fmt;
@@ -14,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::exposure::{IsrRisks, has_eligible_replicas};
 pub use self::incident::{Incident, incidents};
+pub use self::steps::{has_steps, schedule_with_steps};
 use self::victims::Servers;
 use crate::Scenario;
 

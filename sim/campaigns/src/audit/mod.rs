@@ -38,6 +38,7 @@ use faultline_report::report::answer::{NamedCause, Status};
 use faultline_report::report::scorecard::{Scorecard, harm};
 use faultline_report::rerun::bugs;
 use faultline_report::result::{Finding, Kind as FindingKind, RunResult};
+use faultline_run::run::Finished;
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
@@ -212,8 +213,12 @@ fn attribute(outcome: &mut Outcome, failure: &Failure) {
 
 fn trial(failure: &Failure, seed: u64) -> Trial {
     let scenario = &failure.scenario;
-    let (finished, result) =
-        RunResult::of_run(Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations());
+    let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed));
+    evaluate(failure, seed, &RunResult::of_run(run.beyond_violations()))
+}
+
+fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunResult)) -> Trial {
+    let scenario = &failure.scenario;
     let impact = &result.impact;
     let deployment = scenario.deployment();
     let site = |producer| deployment.process(producer).map(|it| scenario.topology.hosts[usize::from(it.host.0)].site);

@@ -120,16 +120,20 @@ type Sender = mpsc::Sender<(Box<ScoredCase>, Option<Box<Record>>)>;
 fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Sender) {
     while let Some((config_number, seeds)) = work.next() {
         tracing::debug!(configuration = config_number, "warming up");
-        let swarm = work.reduced.as_ref().filter(|_| !reduced::is_whole(config_number)).unwrap_or(swarm);
+        let options = Options::of(work.spec);
+        let reduced = work.reduced.as_ref().filter(|_| !reduced::is_whole(config_number));
+        let is_sparse = reduced.is_some() && options.sparse_pace;
+        let swarm = reduced.unwrap_or(swarm);
         let scenario = Arc::new(swarm.world(config_number));
         let started = LazyCell::new(|| runner.start_up(&scenario, config_number, &mut |_: &Observed| {}));
-        let mut cases = Cases::new(swarm, Options::of(work.spec), scenario.clone());
+        let mut cases = Cases::new(swarm, options, scenario.clone());
         for seed in seeds {
             if work.stop.load(Ordering::Relaxed) {
                 return;
             }
             // A runner without gates is a caller's own, which needs the whole schedule in advance.
-            let result = runner.gates().and_then(|gates| cases.run_incidents(seed, gates)).unwrap_or_else(|| {
+            let gates = runner.gates().filter(|gates| options.fault_budget.is_some() || is_sparse && gates.is_any());
+            let result = gates.and_then(|gates| cases.run_measured(seed, gates, !is_sparse)).unwrap_or_else(|| {
                 case::run_scored(runner, &*started, seed, &cases.case(seed), &mut |_: &Observed| {})
             });
             if sender.send(triage::complete(runner, result)).is_err() {

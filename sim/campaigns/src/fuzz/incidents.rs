@@ -44,6 +44,11 @@ impl<'a> Incidents<'a> {
         this
     }
 
+    /// Wraps a case whose schedule is complete.
+    pub(super) const fn none(configuration: &'a Scenario, case: Case) -> Self {
+        Self { configuration, min_phase: Span::ZERO, pending: VecDeque::new(), case }
+    }
+
     /// Returns whether an incident has yet to be scheduled.
     pub(super) fn has_pending(&self) -> bool {
         !self.pending.is_empty()

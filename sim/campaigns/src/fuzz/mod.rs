@@ -9,7 +9,8 @@
 //! - [`triage`] finds the cause of a failed case, and [`known_bugs`] counts the failures that are allowed.
 //! - [`findings`] groups failures, and [`summary`] computes totals.
 //! - [`junit`] and [`annotate`] write output for CI systems.
-//! - [`guided`] chooses schedules by coverage, and [`hunt`] counts schedules to the first failure.
+//! - [`guided`] chooses schedules by coverage.
+//! - [`hunt`] counts schedules to the first failure, and [`pool`] counts finds per CPU second.
 
 pub mod annotate;
 pub mod campaign;
@@ -27,6 +28,8 @@ pub mod measured;
 pub mod memory;
 pub mod merge;
 pub mod own;
+#[cfg(not(target_family = "wasm"))]
+pub mod pool;
 pub mod reduced;
 pub mod scored;
 pub mod shards;

@@ -4,11 +4,14 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_analysis::impact::Recorder;
+use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_record::record::Record;
+use faultline_report::report::answer::Metrics;
 use faultline_report::report::gates::Gates;
 use faultline_report::result::RunResult;
 use faultline_run::guard::guard;
+use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::{self, FaultBudget, IsrRisks};
 use faultline_scenario::census::Unread;
@@ -36,6 +39,9 @@ pub struct Options {
     pub fault_budget: Option<FaultBudget>,
     /// Whether the scenario has a reduced load, and each fault phase lasts only as long as its faults.
     pub light_load: bool,
+    /// Whether the [reduced](super::reduced) configurations have fewer records and idle polls.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub sparse_pace: bool,
     /// The losses that the budget leaves out.
     #[serde(default, skip_serializing_if = "IsrRisks::is_none")]
     pub accepted: IsrRisks,
@@ -93,6 +99,9 @@ pub fn unread(spec: &super::spec::Spec) -> Vec<String> {
     comments.filter_map(|line| serde_json::from_str(line.strip_prefix(UNREAD)?).ok()).collect()
 }
 
+/// A finished case, and its recording if it has failed.
+type Ran = (Box<ScoredCase>, Option<Box<Record>>);
+
 /// The cases of one configuration.
 #[derive(Debug)]
 pub struct Cases<'a> {
@@ -112,7 +121,7 @@ impl<'a> Cases<'a> {
     /// Generates the case of a seed. With a fault budget, that simulates all its incidents but the last.
     pub fn case(&mut self, seed: u64) -> Case {
         let configuration = self.configuration.clone();
-        let Some(mut incidents) = self.incidents(&configuration, seed) else { return self.unrestricted(seed) };
+        let mut incidents = self.incidents(&configuration, seed);
         if incidents.has_pending()
             && let (StartedUp(Some((warmed_up, _))), _) = self.warm_up(incidents.case.seeds.start_up)
         {
@@ -122,11 +131,12 @@ impl<'a> Cases<'a> {
         incidents.case
     }
 
-    /// Runs and measures the [case](Self::case) of a seed within a fault budget. The run itself times the incidents, so
-    /// that none is simulated twice. Returns `None` without a budget, or if the warm-up fails.
-    pub(super) fn run_incidents(&mut self, seed: u64, gates: &Gates) -> Option<(Box<ScoredCase>, Option<Box<Record>>)> {
+    /// Runs and measures the [case](Self::case) of a seed. The run itself times the incidents, so that none is simulated
+    /// twice. Unless `diagnoses`, only a case that fails or does lasting harm gets causes, from a second run.
+    /// Returns `None` if the warm-up fails.
+    pub(super) fn run_measured(&mut self, seed: u64, gates: &Gates, diagnoses: bool) -> Option<Ran> {
         let configuration = self.configuration.clone();
-        let mut incidents = self.incidents(&configuration, seed)?;
+        let mut incidents = self.incidents(&configuration, seed);
         let (StartedUp(Some((warmed_up, checkpoints))), Some(recorder)) = self.warm_up(incidents.case.seeds.start_up)
         else {
             return None;
@@ -137,12 +147,21 @@ impl<'a> Cases<'a> {
                 checkpoints.push(checkpoint);
                 ControlFlow::Continue(())
             };
-            let watcher = &mut Inspecting(&mut recorder);
-            let finished = incidents.unfold(warmed_up, watcher, keep).finish(watcher, keep);
+            let finished = run_recorded(&mut recorder, diagnoses, &mut |watcher| {
+                incidents.unfold(warmed_up, watcher, keep).finish(watcher, keep)
+            });
             let card = RunResult::new(&incidents.case.scenario, &finished, recorder).scorecard();
             (finished, Some(card))
         });
-        Some(case::score(seed, &incidents.case, finished, checkpoints, Some(gates)))
+        let (mut result, record) = case::score(seed, &incidents.case, finished, checkpoints, Some(gates));
+        if !diagnoses {
+            let is_harmless = |run: &Metrics| run.lost_records == 0 && run.skipped_records == 0 && run.recovered;
+            match result.metrics.as_deref_mut() {
+                Some(metrics) if record.is_none() && is_harmless(metrics) => metrics.causes.clear(),
+                _ => return self.run_measured(seed, gates, true),
+            }
+        }
+        Some((result, record))
     }
 
     fn warm_up(&mut self, seed: u64) -> &(StartedUp, Option<Recorder>) {
@@ -155,10 +174,20 @@ impl<'a> Cases<'a> {
         if self.options.light_load { Span::ZERO } else { self.configuration.phases.faults }
     }
 
-    fn incidents<'c>(&self, configuration: &'c Scenario, seed: u64) -> Option<Incidents<'c>> {
+    fn incidents<'c>(&self, configuration: &'c Scenario, seed: u64) -> Incidents<'c> {
         let Options { fault_budget, accepted, .. } = self.options;
-        let incidents = budget::incidents(configuration, self.swarm.profile, fault_budget?, accepted, seed);
-        Some(Incidents::new(configuration, incidents, seed, self.min_phase()))
+        let profile = self.swarm.profile;
+        let Some(budget) = fault_budget else { return Incidents::none(configuration, self.unrestricted(seed)) };
+        if budget::has_steps(self.swarm.configuration, profile) {
+            let unrestricted = self.swarm.case_in(self.configuration.clone(), seed);
+            let mut schedule = budget::schedule_with_steps(&unrestricted, profile, budget, accepted);
+            if self.options.light_load {
+                load::skip_lead_in(&mut schedule);
+            }
+            return Incidents::none(configuration, case_of(configuration, schedule, seed, self.min_phase()));
+        }
+        let incidents = budget::incidents(configuration, profile, budget, accepted, seed);
+        Incidents::new(configuration, incidents, seed, self.min_phase())
     }
 
     fn unrestricted(&self, seed: u64) -> Case {
@@ -169,4 +198,13 @@ impl<'a> Cases<'a> {
         load::skip_lead_in(&mut case.schedule);
         case_of(&self.configuration, case.schedule, seed, Span::ZERO)
     }
+}
+
+/// Calls `run` with an observer that feeds `recorder`. Following each stalled request is a third of a run's cost.
+fn run_recorded(
+    recorder: &mut Recorder,
+    diagnoses: bool,
+    run: &mut dyn FnMut(&mut dyn Observer) -> Finished,
+) -> Finished {
+    if diagnoses { run(&mut Inspecting(recorder)) } else { run(&mut |seen: &Observed| recorder.observe(seen)) }
 }

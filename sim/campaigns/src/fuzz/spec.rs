@@ -108,6 +108,8 @@ impl Spec {
         compare("allowed findings", accepted(self), accepted(other));
         let load = |spec| if Options::of(spec).light_load { "light" } else { "as given" }.to_owned();
         compare("load", load(self), load(other));
+        let pace = |spec| if Options::of(spec).sparse_pace { "sparse" } else { "exact" }.to_owned();
+        compare("pace", pace(self), pace(other));
         compare("strategy", format!("{:?}", self.strategy), format!("{:?}", other.strategy));
         compare("seeds", self.seeds(), other.seeds());
         compare("shard", format!("{}/{}", self.shard.0, self.shard.1), format!("{}/{}", other.shard.0, other.shard.1));

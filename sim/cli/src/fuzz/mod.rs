@@ -48,7 +48,7 @@ use self::resume::Request;
 use self::session::Session;
 pub(crate) use self::session::wants_annotations;
 use self::subject::Subject;
-pub(crate) use self::subject::SubjectArgs;
+pub(crate) use self::subject::{SubjectArgs, pace_notice};
 use super::changes::{Changes, length};
 use super::kubernetes::{self, plan::JobPlan};
 use super::{Exit, Failure, campaign as threads, gate, guests, input, output, plan};
@@ -62,8 +62,7 @@ const DEFAULT_SEEDS: (u64, u64) = (0, 100);
 /// # Errors
 /// The input is bad, or the output cannot be written.
 pub(super) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result<Exit, Failure> {
-    let (spec, implied) = spec(args, more)?;
-    let mut request = Request { repeat: Repeat::new(args, &spec, &implied), spec, notice: None };
+    let mut request = request(args, more, gates)?;
     request.resume(args.outputs.out.as_deref(), args.scenario(), &args.cluster, &args.changes)?;
     let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
@@ -149,8 +148,8 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
     }
 }
 
-/// Builds the campaign specification from the flags. Also returns [`Subject::implied`].
-fn spec(args: &FuzzArgs, more: &SubjectArgs) -> Result<(Spec, Vec<&'static str>), Failure> {
+/// Builds the campaign that the flags ask for.
+fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result<Request, Failure> {
     let is_migration = args.profile == MIGRATION_PROFILE;
     let (mut scenario, censuses) = if args.scenario().is_none() && !args.cluster.has_files() {
         guests::allow_default()?;
@@ -196,8 +195,8 @@ fn spec(args: &FuzzArgs, more: &SubjectArgs) -> Result<(Spec, Vec<&'static str>)
             .map_err(Failure::Input)?;
     }
     let census = censuses.into_iter().next().unwrap_or_else(|| Census::of(&scenario));
-    let Subject { scenario, configuration, options, implied } =
-        Subject::choose((args, more), profile, scenario, census)?;
+    let Subject { scenario, configuration, options, implied, notice } =
+        Subject::choose((args, more), profile, scenario, census, gates)?;
     if args.keep_schedule && scenario.faults.is_empty() {
         let why = "has no `schedule.steps` or `schedule.faults` to keep; pass a runbook with --scenario";
         return Err(Failure::Input(format!("--keep-schedule: {} {why}", scenario.name)));
@@ -223,7 +222,7 @@ fn spec(args: &FuzzArgs, more: &SubjectArgs) -> Result<(Spec, Vec<&'static str>)
         shard: args.shard,
     };
     check_shard(&spec)?;
-    Ok((spec, implied))
+    Ok(Request { repeat: Repeat::new(args, &spec, &implied), spec, notice })
 }
 
 /// The scenario from which `--profile migration` generates clusters.

@@ -6,9 +6,11 @@ use clap::{Arg, Args, Command};
 use faultline_analysis::timeline::many;
 use faultline_campaigns::audit::sample::{STAND_IN, light_load};
 use faultline_campaigns::fuzz::own::Options;
+use faultline_campaigns::fuzz::reduced::needs_exact_pace;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::read_spec;
-use faultline_scenario::budget::{FaultBudget, IsrRisks, has_eligible_replicas};
+use faultline_report::report::gates::Gates;
+use faultline_scenario::budget::{self, FaultBudget, IsrRisks, has_eligible_replicas};
 use faultline_scenario::census::Census;
 use faultline_scenario::swarm::{Configuration, Profile};
 use faultline_scenario::{Scenario, library};
@@ -45,6 +47,8 @@ pub(super) struct Subject {
     pub(super) options: Options,
     /// Flags that were defaults when a stored campaign began, and that repeating a seed now needs.
     pub(super) implied: Vec<&'static str>,
+    /// The reason why the flags alone do not repeat a seed, if they do not.
+    pub(super) notice: Option<String>,
 }
 
 impl Subject {
@@ -53,12 +57,13 @@ impl Subject {
         profile: Profile,
         scenario: Scenario,
         census: Census,
+        gates: &Gates,
     ) -> Result<Self, Failure> {
         let file = args.scenario().filter(|name| library::find(name).is_err());
         let mut options = exported_options(file)?;
         options.fault_budget = more.fault_budget.or(options.fault_budget);
         if let Some(budget) = options.fault_budget {
-            check_budget(budget, args, profile, &scenario)?;
+            check_budget(budget, args, &scenario)?;
             options.accepted = Some(gate::policy().accepted()).filter(|it| !it.is_none()).unwrap_or(options.accepted);
         }
         let keeps = args.keep_configuration || args.keep_schedule || options != Options::default();
@@ -112,8 +117,29 @@ impl Subject {
             configuration == Configuration::Kept && can_lighten && !is_steady && args.strategy == StrategyArg::Random;
         options.light_load |= lightens;
         let scenario = if lightens { light_load(&scenario, census) } else { scenario };
-        Ok(Self { scenario, configuration, options, implied })
+        if lightens {
+            // A stored campaign resumes under other gates, so it keeps its pace.
+            options.sparse_pace = match &stored {
+                Some(stored) => Options::of(stored).sparse_pace,
+                None => !needs_exact_pace(gates, &scenario),
+            };
+        }
+        let notice = pace_notice(options, gates, &scenario);
+        Ok(Self { scenario, configuration, options, implied, notice })
     }
+}
+
+/// Describes a campaign that keeps another pace than `gates` would give a new one.
+pub(crate) fn pace_notice(options: Options, gates: &Gates, scenario: &Scenario) -> Option<String> {
+    let text = match (options.sparse_pace, needs_exact_pace(gates, scenario)) {
+        (true, true) => {
+            "the campaign began without this gate and keeps its sparse pace, so it applies the gate to approximate \
+             figures; start a new one for exact figures"
+        }
+        (false, false) if options.light_load => "the campaign keeps the exact pace that it began with",
+        _ => return None,
+    };
+    Some(text.to_owned())
 }
 
 /// Returns the options of a scenario file that a campaign has exported.
@@ -123,11 +149,9 @@ fn exported_options(file: Option<&str>) -> Result<Options, Failure> {
     Options::read(&String::from_utf8_lossy(&text)).map_err(|why| Failure::Input(format!("{file}:1: {why}")))
 }
 
-fn check_budget(budget: FaultBudget, args: &FuzzArgs, profile: Profile, scenario: &Scenario) -> Result<(), Failure> {
+fn check_budget(budget: FaultBudget, args: &FuzzArgs, scenario: &Scenario) -> Result<(), Failure> {
     guests::refuse(scenario, "--fault-budget", "it cannot tell when they have caught up")?;
-    let result = if args.keep_schedule || profile == Profile::Operations {
-        Err("it cannot limit an operator's steps; leave out --keep-schedule and --profile operations".to_owned())
-    } else if args.strategy == StrategyArg::Guided {
+    let result = if args.strategy == StrategyArg::Guided {
         Err("mutated schedules would exceed it; use --strategy random".to_owned())
     } else {
         budget.check(scenario)
@@ -140,6 +164,8 @@ pub(super) fn notices(spec: &Spec, scenario: &Scenario) -> Vec<String> {
     let options = Options::of(spec);
     let workload = &scenario.workload;
     let budget = options.fault_budget.map(|budget| budget_notice(budget, options.accepted, scenario));
+    let has_steps = budget.is_some() && budget::has_steps(spec.configuration, spec.profile);
+    let steps = has_steps.then(|| "each schedule has one incident among the steps, and no permanent loss".to_owned());
     let load = options.light_load.then(|| {
         format!(
             "{} represent the cluster's partition classes, at {} records/s plus bursts; --steady runs the full load",
@@ -158,7 +184,7 @@ pub(super) fn notices(spec: &Spec, scenario: &Scenario) -> Vec<String> {
             topic.name
         ))
     });
-    budget.into_iter().chain(load).chain(copies).chain(stand_ins).collect()
+    budget.into_iter().chain(steps).chain(load).chain(copies).chain(stand_ins).collect()
 }
 
 /// Describes what a budget leaves out, or how to leave out a loss that the cluster's settings allow.

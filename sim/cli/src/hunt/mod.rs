@@ -1,6 +1,7 @@
 //! `sim defects hunt`: measures how many schedules and CPU seconds a search needs to find each known bug.
 
 mod cost;
+mod pool;
 mod report;
 mod search;
 mod setup;
@@ -12,6 +13,7 @@ use clap::Args;
 use faultline_campaigns::fuzz::spec::Strategy;
 use faultline_types::defect::{Defect, Mark};
 
+pub(crate) use self::pool::PoolArgs;
 use self::report::{Report, Searched};
 use self::search::BugSearch;
 use super::args::Format;
@@ -21,6 +23,7 @@ use super::{Exit, Failure, fuzz, output};
 
 /// Arguments of `sim defects hunt`.
 #[derive(Debug, Args)]
+#[command(args = PoolArgs::all())]
 pub struct HuntArgs {
     /// Known bugs to search for, by name or id. Default: all that generated schedules can reach; the exit status is
     /// then 1 only if the search misses one that is marked easy (E) or medium (M).
@@ -74,11 +77,14 @@ pub struct HuntArgs {
 ///
 /// # Errors
 /// The input is invalid, or an output cannot be written.
-pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
+pub(super) fn hunt(args: &HuntArgs, more: &PoolArgs) -> Result<Exit, Failure> {
+    let defects = defects(args)?;
+    if let Some(seeds) = more.pool {
+        return pool::hunt(args, &defects, seeds);
+    }
     let hunter = BugSearch::new(args)?;
     let strategies = strategies(args);
     let is_single = strategies.len() == 1 && args.campaigns == 1;
-    let defects = defects(args)?;
     let mut report = Report::begin(args.format, is_single)?;
     let mut all_found = true;
     let searches = defects.iter().flat_map(|defect| strategies.iter().map(move |strategy| (*defect, *strategy)));

@@ -38,15 +38,26 @@ fn tolerate_implied_violations(defect: Defect, known: &mut Vec<Invariant>) {
     }
 }
 
+/// Returns a function that shows the number of finished schedules on a terminal.
+pub(super) fn progress(subject: &str) -> impl FnMut(u64) {
+    let is_terminal = io::stderr().is_terminal();
+    move |schedules| {
+        if is_terminal {
+            // Errors in writing the progress line are ignored.
+            let _ = write!(io::stderr(), "\r{subject}: {schedules} schedules \r");
+        }
+    }
+}
+
 /// State shared by all searches.
 pub(super) struct BugSearch<'a> {
     args: &'a HuntArgs,
     profile: Option<Profile>,
     /// Time limit for shrinking a failure; `None` disables shrinking.
     shrink: Option<Duration>,
-    jobs: usize,
+    pub(super) jobs: usize,
     /// Set by Ctrl-C.
-    stop: Arc<AtomicBool>,
+    pub(super) stop: Arc<AtomicBool>,
 }
 
 impl<'a> BugSearch<'a> {
@@ -105,13 +116,7 @@ impl<'a> BugSearch<'a> {
         };
         let swarm = spec.swarm().map_err(Failure::Input)?;
         let limits = Limits { within: self.args.within, at_least: self.args.at_least.min(self.args.within) };
-        let is_terminal = io::stderr().is_terminal();
-        let mut show = |schedules: u64| {
-            if is_terminal {
-                // Errors in writing the progress line are ignored.
-                let _ = write!(io::stderr(), "\r{defect}: {schedules} schedules \r");
-            }
-        };
+        let mut show = progress(defect.word());
         let threads = (self.jobs, &*self.stop);
         let hunt =
             faultline_campaigns::fuzz::hunt::hunt((&spec, &swarm), (&Forks, &defect), limits, threads, &mut show);

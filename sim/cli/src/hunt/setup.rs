@@ -106,6 +106,13 @@ impl Setup {
     }
 }
 
+/// Returns the scenario from which the clusters of a pool are generated, with no other bugs than those.
+pub(super) fn pooled(pool: &[Defect], name: Option<&str>, changes: &Changes) -> Result<Scenario, Failure> {
+    let base = input::scenario(name.unwrap_or_else(|| template(pool[0])))?.repaired();
+    let words: Vec<String> = pool.iter().map(|bug| bug.word().to_owned()).collect();
+    fuzz::small(base, &words, changes)
+}
+
 fn built_in(name: &str) -> Result<Scenario, Failure> {
     library::find(name).map_err(Failure::Input)?.scenario().map_err(|errors| input::list(&errors))
 }
