@@ -4,7 +4,8 @@
 //!
 //! In ZooKeeper mode the controller learns of an expired session through a watch, and may process a leader's ISR change
 //! first. The check allows its own session timeout for that, and more until it has announced the failure. That timeout
-//! is rounded up to a tick, and each new ZooKeeper leader restarts it (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
+//! is rounded up to a tick, and each new ZooKeeper leader restarts it (`SessionTrackerImpl`,
+//! `ExpiryQueue.roundToNextInterval`).
 //!
 //! Before protocol 2.7-IV2, leaders write the ISR themselves (`ZkAlterPartitionManager`,
 //! `ReplicationUtils.updateLeaderAndIsr`). Only `Partition.isReplicaIsrEligible` then keeps a dead broker out, and it
@@ -154,9 +155,10 @@ impl IsrMembers {
             |id: &BrokerId| gone(*id).is_some() && self.was_added_while_dead(partition, *id, before, now, views);
         let added_while_dead: Vec<BrokerId> = now.isr.iter().copied().filter(unnotified).collect();
         let bound = views.roster.config.session_timeout + views.roster.config.tick;
+        let is_by_controller = before.is_none_or(|before| writing_leader(before, now, views).is_none());
         let long_gone = |id: &BrokerId| {
             gone(*id).is_some_and(|since| views.at - since.max(self.sessions_from) > bound)
-                && !self.is_failure_queued(*id, views)
+                && !(is_by_controller && self.is_failure_queued(*id, views))
         };
         // In ZooKeeper mode the controller removes dead brokers' replicas one at a time (`ReplicaStateMachine.startup`,
         // `removeReplicasFromIsr`). Such a step adds no member, and later steps remove the rest.
@@ -204,7 +206,7 @@ impl IsrMembers {
     fn is_failure_queued(&self, id: BrokerId, views: Views<'_>) -> bool {
         let controller = views.store.controller().and_then(|id| views.roster.broker_number(id));
         let Some((controller, broker)) = controller.zip(views.roster.broker_number(id)) else { return false };
-        !views.roster.config.checks_broker_epochs() && self.believes_alive(controller, broker)
+        controller != broker && !views.roster.config.checks_broker_epochs() && self.believes_alive(controller, broker)
     }
 
     /// Returns whether a dead broker was added to the ISR, now or earlier, by a pre-KIP-497 leader that did not know of
