@@ -2,7 +2,7 @@
 """Measure the manual's tables and retake its screenshot.
 
 Each table replaces the text between `<!-- NAME -->` and `<!-- end of NAME -->` in its page, and names the build and
-the hardware that produced it. Pass a `dist` build. All parts take about 30 minutes on 2 cores.
+the hardware that produced it. Pass a `dist` build. All parts take about an hour on 2 cores.
 """
 
 import argparse
