@@ -130,7 +130,6 @@ fn the_recipe_is_red_exactly_where_the_audit_finds_a_weakness() {
         let text = cluster(seed);
         let weaknesses = weaknesses(&text);
         let failure = first_failure(&text, if is_quick && weaknesses.is_empty() { 16 } else { SCHEDULES });
-        println!("cluster {seed}: {weaknesses:?}, red within {:?}", failure.as_ref().map(|(schedules, _)| schedules));
         match (weaknesses.is_empty(), failure) {
             (true, Some((_, report))) => disagreements.push(format!("sound cluster {seed} fails:\n{text}\n{report}")),
             (false, None) => disagreements.push(format!("cluster {seed} passes with {weaknesses:?}:\n{text}")),
