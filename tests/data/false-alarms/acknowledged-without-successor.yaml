@@ -1,5 +1,5 @@
 name: acknowledged-without-successor
-description: An acknowledgement arrives after the only replica has lost its disk, and nobody leads again.
+description: An acknowledgement arrives after the only replica has lost its disk, and no broker leads again.
 topology:
   sites: [london, frankfurt]
   hosts:

@@ -346,7 +346,7 @@ impl LogView {
     }
 
     /// Makes the replicas comparable again that retention restarted beyond the committed log, after an allowed loss
-    /// had shortened that log. If `leader` is one of them, nobody will commit the records below its start.
+    /// had shortened that log. If `leader` is one of them, the records below its start are never committed.
     fn anchor_replicas(&mut self, leader: usize, partition: usize) {
         let start = self.replica(leader, partition).start;
         let committed = &mut self.committed[partition];
