@@ -246,6 +246,8 @@ fn a_partition_whose_records_of_a_producer_have_expired_may_reorder_its_retries(
 #[test]
 fn no_invariant_misses_a_record_that_retention_has_deleted() {
     for (text, seed) in [
+        (include_str!("data/false-alarms/appended-below-log-start.yaml"), 2_007_934),
+        (include_str!("data/false-alarms/elected-below-log-start.yaml"), 2_005_254),
         (include_str!("data/false-alarms/expired-divergence.yaml"), 349),
         (include_str!("data/false-alarms/expired-input.yaml"), 700_473),
         (include_str!("data/false-alarms/expired-replacement.yaml"), 10_962),
@@ -274,6 +276,7 @@ fn a_lost_disk_or_host_allows_what_follows_from_it() {
         (include_str!("data/false-alarms/acknowledged-without-successor.yaml"), 203_108, "R-NO-GLOBAL-LOSS"),
         (include_str!("data/false-alarms/forgotten-leader.yaml"), 100_302, "R-ONE-ACTING-LEADER"),
         (include_str!("data/false-alarms/expired-open-transaction.yaml"), 201_806, "L-TXN-RESOLVED"),
+        (include_str!("data/false-alarms/truncated-by-empty-leader.yaml"), 2_002_206, "Z-COMMITTED-MONOTONIC"),
     ] {
         assert!(is_allowed(&passing(text, seed / 8, seed), invariant), "seed {seed}");
     }

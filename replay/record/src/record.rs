@@ -58,11 +58,14 @@ pub struct RecordedViolation {
 }
 
 impl RecordedViolation {
-    /// Returns the description with its numbers masked, so that the same failure on `broker3` and `broker1` compares
-    /// equal.
+    /// Returns the description with its numbers masked and without the state of the replicas, so that the same failure
+    /// on `broker3` and `broker1` compares equal.
     pub fn signature(&self) -> String {
+        // The state lists every broker, so its shape differs with the size of the cluster.
+        const STATE: &str = " committed up to offset ";
+        let state = [':', ';'].iter().filter_map(|mark| self.what.find(&format!("{mark}{STATE}"))).min();
         let mut out = String::new();
-        let mut characters = self.what.chars().peekable();
+        let mut characters = self.what[..state.unwrap_or(self.what.len())].chars().peekable();
         while let Some(character) = characters.next() {
             if !character.is_ascii_digit() {
                 out.push(character);
@@ -79,7 +82,7 @@ impl RecordedViolation {
                 out = out.replace(&pair, "#");
             }
         }
-        out
+        out.replace(" (and # more)", "")
     }
 }
 
@@ -94,6 +97,7 @@ fn a_signature_leaves_out_what_differs_from_seed_to_seed() {
         ("broker1 lost offset 9999 of topic-12-0", "broker# lost offset # of topic-#"),
         ("ISR [1, 2, 3] at 12.5 s", "ISR [#] at # s"),
         ("zxid 0x10000002f", "zxid #x#"),
+        ("t-0 (and 2 more) lags: committed up to offset 5, broker 1 down leo 3", "t-# lags"),
         ("nothing acknowledged", "nothing acknowledged"),
     ];
     for (what, expected) in table {

@@ -78,7 +78,17 @@ impl Report {
             None if !has_guesses && risks == 0 && marks.is_empty() => text += "; nothing to change",
             None => {}
         }
+        if self.is_goal_unmarked() {
+            return ("GOAL MET", text + &marks.replacen("; ", "; outside the goal, ", 1));
+        }
         ("GOAL MET", text + &marks)
+    }
+
+    /// Returns whether no failure that the goal covers has a mark.
+    fn is_goal_unmarked(&self) -> bool {
+        let rows = self.clusters.iter().flat_map(|cluster| cluster.matrix.outcomes.iter().zip(&cluster.matrix.more));
+        let covered = rows.filter(|(outcome, _)| outcome.meets_goal.is_some()).map(|(_, more)| &more.marks);
+        Marks::counted(covered, "failure").is_empty()
     }
 
     /// Returns the verdict in one line.

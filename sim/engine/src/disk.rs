@@ -123,6 +123,10 @@ pub(crate) struct Request {
     pub(crate) op: Op,
 }
 
+/// Longest time for which a slow disk delays requests after its fault has ended. Overlapping faults add their
+/// latencies, which could otherwise outlast the recovery deadline.
+const MAX_LINGER: Span = Span::from_secs(30);
+
 /// The disk of a host.
 #[derive(Clone, Debug)]
 pub(crate) struct Disk {
@@ -249,14 +253,17 @@ impl Disk {
     /// Clears one fault and returns the requests that must be queued again.
     ///
     /// When a limit is lifted, waiting requests continue at the disk's own speed, as with cgroup's `io.max`. Otherwise
-    /// a read issued during a brief limit could take minutes.
+    /// a read issued during a brief limit could take minutes. The same holds after the last slow-disk fault, if they
+    /// would wait longer than [`MAX_LINGER`].
     pub(crate) fn clear_fault(&mut self, now: Instant, fault: DiskFault) -> Vec<Request> {
         if let Some(index) = self.faults.iter().position(|f| *f == fault) {
             self.faults.remove(index);
         }
         self.state.failing = self.failing();
         let mut again = Vec::new();
-        if matches!(fault, DiskFault::Limited { .. }) {
+        let is_slow = |fault: &DiskFault| matches!(fault, DiskFault::Slow { .. });
+        let lingers = is_slow(&fault) && !self.faults.iter().any(is_slow) && self.last_end > now + MAX_LINGER;
+        if lingers || matches!(fault, DiskFault::Limited { .. }) {
             again.extend(self.forget(now));
         }
         if !self.faults.contains(&DiskFault::Stall) {
@@ -329,6 +336,20 @@ fn a_slow_disk_under_load_is_fast_again_soon_after() {
     disk.clear_fault(ms(10_000), slow);
     assert_eq!(end(&mut disk, 10_000), ms(9_990 + 1 + 9_000), "in order");
     assert_eq!(end(&mut disk, 20_000), ms(20_001));
+}
+
+#[test]
+fn the_last_slow_fault_releases_requests_that_would_wait_for_minutes() {
+    let mut disk = Disk::new(DiskProfile::default(), 1, 0);
+    let slow = DiskFault::Slow { read: Span::ZERO, sync: Span::from_secs(100) };
+    let end = Instant::ZERO + Span::from_secs(10);
+    disk.set_fault(slow);
+    disk.set_fault(slow);
+    disk.enqueue(Instant::ZERO, request(Op::Sync));
+    assert!(disk.clear_fault(end, slow).is_empty());
+
+    let [again] = disk.clear_fault(end, slow)[..] else { panic!("the request is not queued again") };
+    assert_eq!(disk.enqueue(end, again).0, end + Span::from_ms(1));
 }
 
 #[test]

@@ -115,6 +115,9 @@ impl InvariantChecker {
         }
         self.hw_in_log.on_report(partition, broker, value, views, &mut self.check_log);
         self.seen.logs.high_watermark(broker, partition, value);
+        if role == ReplicaRole::Follower {
+            self.seen.logs.forget_expired_divergence(broker, partition);
+        }
         if !self.seen.logs.counts(partition, leader_epoch) {
             return;
         }

@@ -152,7 +152,8 @@ impl InvariantChecker {
             Observation::ZkTruncate { epoch, from, zxid } => {
                 let views = self.seen.views(at, process);
                 let delivered = views.history.delivered_by(server);
-                committed_monotonic::on_truncate(from, zxid, epoch, delivered, views, &mut self.check_log);
+                let permit = self.zookeeper.disks.iter().any(|disk| disk.forgot).then_some(Permit::ForgetfulQuorum);
+                committed_monotonic::on_truncate((from, zxid), epoch, delivered, permit, views, &mut self.check_log);
                 self.zookeeper.disks[server].on_truncate(zxid);
             }
             Observation::ZkLoaded { zxid, durable } => {

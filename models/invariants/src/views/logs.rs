@@ -320,12 +320,13 @@ impl LogView {
     pub(crate) fn log_start(&mut self, partition: usize, log_start: u64) {
         let committed = &mut self.committed[partition];
         committed.log_start = committed.log_start.max(log_start);
-        (0..self.brokers).for_each(|broker| self.forget_expired_divergence(broker, partition));
     }
 
-    /// Gives a replica the committed records where it diverges from those that retention has deleted. Its leader no
-    /// longer knows their epochs, so the replica never truncates its own, and deletes them with its next fetch instead.
-    fn forget_expired_divergence(&mut self, broker: usize, partition: usize) {
+    /// Gives a follower the committed records where it diverges from those that retention has deleted. Its leader no
+    /// longer knows their epochs, so the follower never truncates its own, and deletes them with its next fetch instead.
+    ///
+    /// Call it only once the replica follows. Until then it may append further records, or be elected and serve its own.
+    pub(crate) fn forget_expired_divergence(&mut self, broker: usize, partition: usize) {
         let committed = &self.committed[partition];
         let end = self.replica(broker, partition).leo().min(committed.log_start).min(committed.true_hw());
         if self.agrees(broker, partition, end) != Some(false) {

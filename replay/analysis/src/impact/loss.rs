@@ -388,6 +388,7 @@ fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String,
 }
 
 fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
+    const REPLICATE: &str = "Use a replication factor of 3 with min.insync.replicas=2.";
     let first = &bucket.first;
     let election = bucket.election.as_ref();
     let at = election.map_or(first.at, |election| election.at);
@@ -442,12 +443,35 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
         CauseId::UncleanElection => {
             (format!("{new} became leader of {partition} although it was not in the ISR."), None)
         }
+        CauseId::UnflushedData if replicas == 1 => (
+            format!(
+                "{partition} had a replication factor of 1, and its only replica, {new}, lost unflushed records with its \
+                 page cache. Kafka acknowledges records before it flushes them."
+            ),
+            Some(REPLICATE),
+        ),
         CauseId::UnflushedData => (
             format!(
                 "{new} lost unflushed records with its page cache, and then led {partition} without them. Kafka acknowledges \
                  records before it flushes them."
             ),
             Some("Put replicas on independent power."),
+        ),
+        CauseId::DiskLost if replicas == 1 => (
+            format!(
+                "{partition} had a replication factor of 1, and its only replica, {new}, came back with an empty disk."
+            ),
+            Some(REPLICATE),
+        ),
+        CauseId::DiskLost if election.is_some_and(|election| election.was_in_isr && election.isr_size == 1) => (
+            format!(
+                "{new} came back with an empty disk and was elected leader of {partition}, because it was the last \
+                 in-sync replica."
+            ),
+            Some(
+                "Use min.insync.replicas=2 with eligible leader replicas (KIP-966, Kafka 4.1), which elect another \
+                 replica. Without them, restart such a broker only after another replica leads.",
+            ),
         ),
         CauseId::DiskLost => (
             format!("{new} came back with an empty disk and was elected leader of {partition}."),

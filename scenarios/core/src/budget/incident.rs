@@ -6,11 +6,12 @@ use faultline_types::time::Span;
 
 use super::FaultBudget;
 use super::exposure::{IsrRisks, may_lose_last_copy};
+use super::steps::has_steps;
 use super::victims::Servers;
 use crate::Scenario;
 use crate::fault::{Fault, HostSelector, Place, Ports, Route, Unsynced};
 use crate::schedule::Planned;
-use crate::swarm::Profile;
+use crate::swarm::{Configuration, Profile};
 
 /// Longest pause before an incident, in milliseconds. It exceeds a heartbeat interval.
 const MAX_PAUSE_MS: u64 = 3_000;
@@ -42,6 +43,15 @@ pub fn incidents(
     (1..=count).map(|number| generator.incident(profile, budget, number == count)).collect()
 }
 
+/// Returns whether the last incident of a campaign's schedule may be a permanent loss.
+pub fn has_permanent_losses(configuration: Configuration, profile: Profile) -> bool {
+    has_all_kinds(profile) && !has_steps(configuration, profile)
+}
+
+const fn has_all_kinds(profile: Profile) -> bool {
+    matches!(profile, Profile::Everything | Profile::Operations | Profile::Applications)
+}
+
 pub(super) struct Generator<'a> {
     configuration: &'a Scenario,
     servers: Servers<'a>,
@@ -57,7 +67,7 @@ impl<'a> Generator<'a> {
 
     /// Generates the next incident. Only the last may be permanent.
     pub(super) fn incident(&mut self, profile: Profile, budget: FaultBudget, is_last: bool) -> Incident {
-        let has_all_kinds = matches!(profile, Profile::Everything | Profile::Operations | Profile::Applications);
+        let has_all_kinds = has_all_kinds(profile);
         let victims = self.servers.choose(budget, &mut self.random);
         let mut faults = match self.random.below(10) {
             0 | 1 if has_all_kinds && is_last => self.permanent_loss(&victims),

@@ -14,7 +14,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 pub use self::exposure::{IsrRisks, has_eligible_replicas};
-pub use self::incident::{Incident, incidents};
+pub use self::incident::{Incident, has_permanent_losses, incidents};
 pub use self::steps::{has_steps, schedule_with_steps};
 use self::victims::Servers;
 use crate::Scenario;
@@ -39,7 +39,11 @@ impl FaultBudget {
         let servers = Servers::of(scenario);
         let name = &scenario.name;
         match (servers.sites().len(), servers.hosts().len()) {
-            (_, 0 | 1) => Err(format!("{name} needs servers on at least two hosts")),
+            (_, 0 | 1) => Err(
+                "all servers run on one host, so no setting survives its loss; give each its own host name, or run \
+                 `sim audit` for the failures of single processes"
+                    .to_owned(),
+            ),
             (1, _) if self.sites > 0 => {
                 Err(format!("all servers of {name} are in one site; use one-host, or set their `broker.rack`"))
             }

@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::impact::CauseId;
 use faultline_scenario::census::CensusTopic;
+use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::time::Span;
 
 use super::change::{BOOTSTRAP, Change, ZOOKEEPER_CONNECT};
+use super::layout::Layout;
 use super::repair::{self, USUAL_FACTOR, set_factor};
 use super::subject::Subject;
 use super::{Goal, platform, servers};
@@ -44,7 +46,33 @@ pub(crate) fn remedies(subject: &Subject, goal: &Goal, cause: CauseId) -> Vec<Ve
         }
         _ => Vec::new(),
     };
-    if repair.is_empty() { proposals(subject, &BTreeSet::from([cause]), goal.max_outage) } else { vec![repair] }
+    let mut alternatives =
+        if repair.is_empty() { proposals(subject, &BTreeSet::from([cause]), goal.max_outage) } else { vec![repair] };
+    if matches!(cause, ReplicasLost | CauseId::DiskLost | CauseId::UnflushedData) {
+        for changes in &mut alternatives {
+            changes.extend(durability(subject, goal, changes));
+        }
+    }
+    alternatives
+}
+
+/// Returns the settings without which replicas that `changes` add would still leave an acknowledged record with a single
+/// copy. More replicas repair one schedule, and the next would lose records after its ISR has shrunk.
+fn durability(subject: &Subject, goal: &Goal, changes: &[Change]) -> Vec<Change> {
+    let Ok(changed) = subject.with(changes, goal) else { return Vec::new() };
+    let lowest_factor = |subject: &Subject| subject.census.topics.iter().map(factor).min().unwrap_or(0);
+    let layout = Layout::of(&changed.scenario);
+    // In two sites, a min ISR of 2 stops the writes when the site with two replicas fails.
+    let stays_available = layout.sites.len() == 1 || layout.can_spread(USUAL_FACTOR, 2);
+    if lowest_factor(subject) >= USUAL_FACTOR || lowest_factor(&changed) < USUAL_FACTOR || !stays_available {
+        return Vec::new();
+    }
+
+    let mut settings = set(&changed, MIN_ISR, "2", &|topic| changed.min_isr(topic) == 1);
+    if changed.scenario.workload.producers.iter().any(|producer| producer.config.acks != Acks::All) {
+        settings.push(Change::setting("acks", "all"));
+    }
+    settings
 }
 
 /// Returns sets of changes, each of which may remove one of `causes`. `max_outage` is the time within which the cluster

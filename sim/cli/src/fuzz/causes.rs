@@ -61,6 +61,7 @@ pub(super) fn extents(groups: &[Group], dir: Option<&Path>) -> BTreeMap<u64, Ext
 /// invariant has its known bug instead.
 pub(super) fn fixes(
     groups: &[Group],
+    results: &BTreeMap<u64, ScoredCase>,
     gates: &Gates,
     budget: Budget,
     dir: Option<&Path>,
@@ -71,7 +72,15 @@ pub(super) fn fixes(
         let (mut finished, mut result) = guard(|| RunResult::of_run(plan.begin())).ok()?;
         result.apply(gates, &mut finished);
         advice::complete(&plan, &finished, &mut result, budget);
-        Some((group.smallest, verdict::fixes(&result, false)))
+
+        // A run can have several effects, and the group is about one of them.
+        let own = results[&group.smallest].cause().and_then(|own| result.causes.iter().find(|it| it.text == own.text));
+        let mut fixes = verdict::fixes(&result, false);
+        if let Some(first) = own.and_then(|cause| cause.fix.as_ref()) {
+            fixes.retain(|fix| fix != first);
+            fixes.insert(0, first.clone());
+        }
+        Some((group.smallest, fixes))
     };
     let largest: Vec<&Group> = groups.iter().filter(|group| is_limit(&group.law)).take(MAX_ADVISED).collect();
     with_threads(jobs, || largest.into_par_iter().filter_map(advise).collect())

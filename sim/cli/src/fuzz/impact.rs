@@ -77,6 +77,8 @@ pub(super) struct Impacts<'a> {
     pub(super) unread: Vec<String>,
     /// A sentence on what the schedules did, which a campaign without failures prints.
     pub(super) covered: Option<String>,
+    /// A sentence on what its fault budget leaves out.
+    pub(super) untested: Option<String>,
 }
 
 impl<'a> Impacts<'a> {
@@ -86,7 +88,7 @@ impl<'a> Impacts<'a> {
         one: &'a str,
         not_simulated: &'a [String],
     ) -> Self {
-        Self { results, gates, one, not_simulated, unread: Vec::new(), covered: None }
+        Self { results, gates, one, not_simulated, unread: Vec::new(), covered: None, untested: None }
     }
 
     /// Returns whether nothing failed, but on a cluster that may not be the user's.
@@ -271,6 +273,7 @@ impl<'a> Impacts<'a> {
         let mut out = self.headline() + "\n";
         rows(&mut out, "Unread", self.unread.iter().skip(self.is_undecided().into()).cloned());
         rows(&mut out, "Covered", self.covered.clone().filter(|_| self.is_green()));
+        rows(&mut out, "Not tested", self.untested.clone().filter(|_| self.is_green()));
         let measured = self.measured().count();
         let table = self.table();
         if measured > 0 {

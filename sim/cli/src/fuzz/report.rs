@@ -16,6 +16,7 @@ use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::summary::Summary;
 use faultline_report::report::command::command;
 use faultline_report::report::gates::is_gate;
+use faultline_scenario::budget;
 use faultline_scenario::swarm::Configuration;
 use faultline_types::time::Span;
 use serde_json::json;
@@ -83,11 +84,14 @@ pub(super) fn covered(spec: &Spec, summary: &Summary) -> Option<String> {
             effects.push(format!("{count} {effect}"));
         }
     }
-    let schedules = match Options::of(spec).fault_budget {
-        Some(budget) => format!("Schedules within the budget {budget}"),
-        None => "Schedules without a fault budget".to_owned(),
+    let faults = match Options::of(spec).fault_budget {
+        Some(budget) if budget::has_permanent_losses(spec.configuration, spec.profile) => {
+            format!("Faults of the network, processes and disks, and permanent loss, within the fault budget {budget}")
+        }
+        Some(budget) => format!("Temporary faults within the fault budget {budget}"),
+        None => "Faults without a budget".to_owned(),
     };
-    (!effects.is_empty()).then(|| format!("{schedules}: {}.", effects.join(", ")))
+    (!effects.is_empty()).then(|| format!("{faults}. Of the schedules, {}.", effects.join(", ")))
 }
 
 /// Formats the text report. Replay files are in `dir`. The extra text in `more` is printed before the failures.

@@ -32,6 +32,7 @@ use super::provenance::Provenance;
 use super::repeat::Repeat;
 use super::report::{self, Report, Speed};
 use super::resume::{self, Request};
+use super::subject;
 use crate::args::Format;
 use crate::stopwatch::Stopwatch;
 use crate::{Exit, Failure, advice, builds, output, recording};
@@ -279,7 +280,9 @@ impl Session {
         let mut out = output::report(Format::Text);
         let mut impacts = Impacts::new(&self.results, self.limits, report::case_noun(spec), &self.not_simulated);
         impacts.unread = own::unread(spec);
+        let base = spec.base().map_err(Failure::Input)?;
         impacts.covered = report::covered(spec, &summary);
+        impacts.untested = subject::untested(spec, &base);
         if summary.cases > 0 {
             writeln!(out, "{}", impacts.text())?;
         }
@@ -294,7 +297,6 @@ impl Session {
             missing.push(failure);
             None
         });
-        let base = spec.base().map_err(Failure::Input)?;
         let reduction = reduced::notice(&base, spec.configuration, Options::of(spec), &seeds);
         let report = Report {
             spec,
@@ -304,7 +306,7 @@ impl Session {
             provenance: &provenance,
             notices: self.notices.iter().cloned().chain(reduction).chain(provenance.notice()).collect(),
             causes: causes::of(&summary.groups, &self.results, dir, self.stopped, self.jobs),
-            fixes: causes::fixes(rerun, &self.limits, budget, dir, self.jobs),
+            fixes: causes::fixes(rerun, &self.results, &self.limits, budget, dir, self.jobs),
             extents: causes::extents(rerun, dir),
             minimal,
             results: &self.results,

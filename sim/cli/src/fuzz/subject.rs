@@ -20,6 +20,7 @@ use super::{check_applications, generated};
 use crate::{Failure, gate, guests, output};
 
 pub(super) const GENERATE: &str = "--generate-configuration";
+const LAST_COPY: &str = "the loss of the only in-sync replicas";
 
 /// Flags that the released [`FuzzArgs`] has no fields for.
 #[derive(Debug, Default, Args)]
@@ -187,21 +188,30 @@ pub(super) fn notices(spec: &Spec, scenario: &Scenario) -> Vec<String> {
     budget.into_iter().chain(steps).chain(load).chain(copies).chain(stand_ins).collect()
 }
 
-/// Describes what a budget leaves out, or how to leave out a loss that the cluster's settings allow.
+/// Describes a budget, and how to leave out a loss that the cluster's settings allow.
 fn budget_notice(budget: FaultBudget, accepted: IsrRisks, scenario: &Scenario) -> String {
-    const LAST_COPY: &str = "the loss of the only in-sync replicas";
     let limit = format!("fault budget {budget}; larger failures are not tested");
-    let risks = IsrRisks::within(budget, scenario);
-    let open = risks.without(accepted);
-    if !open.is_none() {
-        format!("{limit}. The min ISR lets {LAST_COPY} lose records; `--allow {open}` leaves that out")
-    } else if !risks.is_none() {
-        format!("{limit}, nor is {LAST_COPY} (--allow {risks})")
-    } else if !scenario.others.is_empty() {
-        format!("{limit}, nor is {LAST_COPY}")
-    } else if scenario.cluster.has_kafka() && !has_eligible_replicas(&scenario.cluster.kafka) {
-        format!("{limit}, nor is {LAST_COPY}, which only Kafka 4.1 and later survives (KIP-966)")
-    } else {
-        limit
+    let open = IsrRisks::within(budget, scenario).without(accepted);
+    if open.is_none() {
+        return limit;
     }
+    format!("{limit}. The min ISR lets {LAST_COPY} lose records; `--allow {open}` leaves that out")
+}
+
+/// Describes the failures within a campaign's budget that it does not generate; `None` without a budget.
+pub(super) fn untested(spec: &Spec, scenario: &Scenario) -> Option<String> {
+    let Options { fault_budget, accepted, .. } = Options::of(spec);
+    let risks = IsrRisks::within(fault_budget?, scenario);
+    let last_copy = if !risks.without(accepted).is_none() {
+        String::new()
+    } else if !risks.is_none() {
+        format!(", and {LAST_COPY} (--allow {risks})")
+    } else if !scenario.others.is_empty() {
+        format!(", and {LAST_COPY}")
+    } else if scenario.cluster.has_kafka() && !has_eligible_replicas(&scenario.cluster.kafka) {
+        format!(", and {LAST_COPY}, which loses records without the eligible leader replicas of Kafka 4.1 (KIP-966)")
+    } else {
+        String::new()
+    };
+    Some(format!("A voter that returns with an empty disk{last_copy}."))
 }
