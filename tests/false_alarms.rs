@@ -251,6 +251,7 @@ fn no_invariant_misses_a_record_that_retention_has_deleted() {
         (include_str!("data/false-alarms/expired-divergence.yaml"), 349),
         (include_str!("data/false-alarms/expired-input.yaml"), 700_473),
         (include_str!("data/false-alarms/expired-replacement.yaml"), 10_962),
+        (include_str!("data/false-alarms/expired-stable-offset.yaml"), 4_000_895),
         (include_str!("data/false-alarms/nothing-left-to-read.yaml"), 10_669),
         (include_str!("data/false-alarms/overtaken-position.yaml"), 20_965),
         (include_str!("data/false-alarms/restarted-beyond-committed-log.yaml"), 20_394),

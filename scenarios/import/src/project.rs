@@ -93,7 +93,7 @@ impl Project {
                 let remedy = "Give each host's services their own names, or read the cluster with --bootstrap-server.";
                 if ["kafka", "broker", "zoo", "zk", "controller"].iter().any(|word| key.name.contains(word)) {
                     let place = Place { file: self.name(), line: key.at.line };
-                    return findings.unread(place, Hidden::Facts(&Fact::ALL, remedy), problem);
+                    findings.unread(place, Hidden::Facts(&Fact::ALL, remedy), problem);
                 }
             }
         }

@@ -56,14 +56,25 @@ fn the_fix_for_a_single_replica_passes_the_campaign() {
             format!("broker.id={id}\nlisteners=PLAINTEXT://kafka{id}:9092\nzookeeper.connect=zk1,zk2,zk3\n");
         write(dir.path(), &format!("{id}.properties"), &properties);
     }
-    let recipe = "fuzz --cluster 1.properties 2.properties 3.properties --kafka-version fixed --topics 1 --partitions 3 \
+    let recipe = "fuzz --cluster 1.properties 2.properties 3.properties --kafka-version 3.6.2 --allow known-bugs --topics 1 --partitions 3 \
                   --rate 3 --fault-budget one-host --max-lost 0 --seeds 0..12";
     let red = assert_exit(&sim_line(dir.path(), recipe), 1);
-    assert_contains(&red, &["had a replication factor of 1", "min.insync.replicas=2"]);
+    assert_contains(&red, &["had a replication factor of 1", "min.insync.replicas=2 on the brokers", "Rerun"]);
     assert!(!red.contains("persistent volumes"), "{red}");
 
     let fixed = format!("{recipe} --replication-factor 3 --set min.insync.replicas=2");
-    assert_contains(&assert_exit(&sim_line(dir.path(), &fixed), 0), &["permanent loss", "Not tested"]);
+    assert_contains(&assert_exit(&sim_line(dir.path(), &fixed), 0), &["permanent loss", "Untested"]);
+}
+
+#[test]
+fn a_green_campaign_names_the_sites_that_it_never_lost() {
+    let dir = test_dir();
+    let fuzz = |seeds: &str| {
+        let recipe = "fuzz three-zones --kafka-version fixed --fault-budget one-site --max-lost 0";
+        assert_exit(&sim_line(dir.path(), &format!("{recipe} --seeds {seeds}")), 0)
+    };
+    assert_contains(&fuzz("8..10"), &["The permanent loss of", "run more seeds"]);
+    assert!(!fuzz("8..56").contains("run more seeds"));
 }
 
 #[test]
@@ -78,8 +89,11 @@ fn a_budget_loses_the_followers_and_then_the_data_of_its_victims() {
         &fuzz("one-host three-zones --set min.insync.replicas=1 --allow min-isr-1", 0),
         &["(--allow min-isr-1)"],
     );
-    assert_contains(&fuzz("one-host three-zones", 0), &["Not tested A voter that returns with an empty disk."]);
-    assert_contains(&fuzz("one-host three-zones --kafka-version 3.9.1", 0), &["Not tested", "KIP-966"]);
+    assert_contains(
+        &fuzz("one-host three-zones", 0),
+        &["Untested   The permanent loss of", "A voter that returns with an empty disk."],
+    );
+    assert_contains(&fuzz("one-host three-zones --kafka-version 3.9.1", 0), &["Untested", "KIP-966"]);
 
     let gathered = fuzz("one-site two-sites-witness", 1);
     assert_contains(&gathered, &["DATA LOSS", "in 1 site at once", "`--allow isr-in-one-site` leaves that out"]);

@@ -21,7 +21,10 @@ pub(crate) fn check(
 ) -> bool {
     let Some((end, reported)) = records.caught_up() else { return false };
     // The end of a `read_committed` consumer is the first open transaction. The liveness invariants check that it ends.
-    let is_last_stable_offset = transactions.stuck_offset(partition, Some(reported), views) == Some(end);
+    // If retention has deleted its first record, that end is the start of the log.
+    let log_start = views.logs.committed(partition).log_start();
+    let is_expired = end <= log_start && transactions.first_undecided(partition).is_some_and(|first| first <= end);
+    let is_last_stable_offset = is_expired || transactions.stuck_offset(partition, Some(reported), views) == Some(end);
     for (id, value, ack) in records.acknowledged().filter(|(id, ..)| !transactions.may_be_aborted(*id)) {
         let below_end = ack.offset.is_some_and(|offset| offset < end);
         if !below_end && (is_last_stable_offset || ack.at + END_OFFSET_MAX_AGE > reported) {

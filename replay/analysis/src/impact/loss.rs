@@ -388,7 +388,7 @@ fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String,
 }
 
 fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
-    const REPLICATE: &str = "Use a replication factor of 3 with min.insync.replicas=2.";
+    const REPLICATE: &str = "Use a replication factor of 3, with min.insync.replicas=2 and acks=all.";
     let first = &bucket.first;
     let election = bucket.election.as_ref();
     let at = election.map_or(first.at, |election| election.at);
@@ -401,7 +401,9 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
     let old = state.name(election.map_or(last_leader, |election| election.previous));
     let allows_unclean = election.is_some_and(|election| election.allows_unclean);
     let topic = bucket.partition.topic;
-    let replicas = state.partitions.get(&bucket.partition).map_or(0, |known| known.replicas.len());
+    let known = state.partitions.get(&bucket.partition);
+    let replicas = known.map_or(0, |known| known.replicas.len());
+    let has_survivor = known.is_some_and(|known| known.replicas.iter().any(|replica| state.is_running(*replica)));
     let (text, fix) = match id {
         CauseId::AcksZero => (
             format!(
@@ -469,17 +471,27 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
                  in-sync replica."
             ),
             Some(
-                "Use min.insync.replicas=2 with eligible leader replicas (KIP-966, Kafka 4.1), which elect another \
-                 replica. Without them, restart such a broker only after another replica leads.",
+                "Use min.insync.replicas=2, so that no record is acknowledged with a single copy. Only eligible leader \
+                 replicas (KIP-966, Kafka 4.1) also keep such a broker from being elected.",
             ),
         ),
         CauseId::DiskLost => (
             format!("{new} came back with an empty disk and was elected leader of {partition}."),
-            Some("Keep log directories on persistent volumes."),
+            Some(
+                "Set min.insync.replicas above the number of replicas that can lose their disks together, and keep log \
+                 directories on persistent volumes.",
+            ),
         ),
         CauseId::ReplicasLost if replicas == 1 => (
             format!("{partition} had a replication factor of 1, and its only replica, {old}, failed permanently."),
             None,
+        ),
+        CauseId::ReplicasLost if has_survivor => (
+            format!(
+                "Every replica that held the records of {partition} failed permanently, leader {old} among them. The \
+                 others had fallen behind."
+            ),
+            Some("Set min.insync.replicas above the number of replicas that can fail together, as in one site."),
         ),
         CauseId::ReplicasLost => (
             format!("Every replica that held the records of {partition} failed permanently, leader {old} among them."),

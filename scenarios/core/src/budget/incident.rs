@@ -1,5 +1,6 @@
 //! Generates the incidents of a seed.
 
+use faultline_types::id::HostId;
 use faultline_types::ports::KAFKA_PORT;
 use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
@@ -27,6 +28,15 @@ pub struct Incident {
     pub pause: Span,
     /// The faults, with times from the start of the incident. There is at least one.
     pub faults: Vec<Planned>,
+}
+
+impl Incident {
+    /// Returns whether it loses a host permanently.
+    pub fn loses(&self, lost: HostId) -> bool {
+        let is_crash =
+            |fault: &Fault| matches!(fault, Fault::HostCrash { host: HostSelector::Host(host), .. } if *host == lost);
+        self.faults.iter().any(|planned| planned.is_permanent() && is_crash(&planned.fault))
+    }
 }
 
 /// Generates one to three incidents from the configuration's chaos profile. The last may be a permanent loss.

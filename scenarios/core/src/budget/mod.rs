@@ -8,9 +8,11 @@ mod incident;
 mod steps;
 mod victims;
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
+use faultline_types::id::HostId;
 use serde::{Deserialize, Serialize};
 
 pub use self::exposure::{IsrRisks, has_eligible_replicas};
@@ -40,8 +42,8 @@ impl FaultBudget {
         let name = &scenario.name;
         match (servers.sites().len(), servers.hosts().len()) {
             (_, 0 | 1) => Err(
-                "all servers run on one host, so no setting survives its loss; give each its own host name, or run \
-                 `sim audit` for the failures of single processes"
+                "all servers run on one host, so no setting survives its loss; if they have their own in production, \
+                 give them other host names or spread them, as with `--sites 3`"
                     .to_owned(),
             ),
             (1, _) if self.sites > 0 => {
@@ -51,6 +53,20 @@ impl FaultBudget {
             (_, hosts) if self.hosts >= hosts => Err(format!("expected fewer than the {hosts} server hosts of {name}")),
             _ => Ok(()),
         }
+    }
+
+    /// Returns the names of the sites, or of the hosts if the budget has no site, whose server hosts all satisfy
+    /// `is_hit`.
+    pub fn victims(self, scenario: &Scenario, is_hit: impl Fn(HostId) -> bool) -> BTreeSet<String> {
+        let (servers, topology) = (Servers::of(scenario), &scenario.topology);
+        let mut names = BTreeSet::new();
+        for hosts in servers.candidates(self).into_iter().map(|victim| servers.hosts_at(victim)) {
+            if hosts.iter().all(|host| is_hit(*host)) {
+                let name = if self.sites > 0 { topology.site_name_of(hosts[0]) } else { topology.host_name(hosts[0]) };
+                names.insert(name.to_owned());
+            }
+        }
+        names
     }
 }
 

@@ -22,7 +22,10 @@ const SLOW_FSYNC_US: (u64, u64) = (2_000, 60_000);
 const THREAD_DELAY_US: (u64, u64) = (3_000, 100_000);
 /// Sequential messages and fsyncs until a new cluster serves its clients.
 const START_UP_STEPS: u64 = 60;
-/// The same, for the elections and ISR changes that follow an expired session.
+/// Longest step with which a cluster is sure to be steady after the warm-up. A lone broker creates ZooKeeper's paths
+/// one by one, so the faults of a slower cluster may begin while it starts.
+const MAX_STEADY_STEP: Span = Span::from_ms(100);
+/// Sequential messages and fsyncs for the elections and ISR changes that follow an expired session.
 const AFTERMATH_STEPS: u64 = 10;
 /// Segment size at which a light load rolls a segment every few seconds.
 const SMALL_SEGMENT: u32 = 4_000;
@@ -44,6 +47,9 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
         }
     }
     scenario.phases.warm_up += whole_seconds(step * START_UP_STEPS);
+    if step > MAX_STEADY_STEP {
+        scenario.expect.steady_state.clear();
+    }
     scenario.phases.quiet_hold += whole_seconds(step * AFTERMATH_STEPS);
 
     if !scenario.cluster.has_kafka() {
@@ -87,7 +93,10 @@ fn slow_disks(scenario: &mut Scenario, random: &mut Random) -> Span {
 
 /// Lets retention delete records that an absent follower has yet to fetch.
 fn shorten_retention(scenario: &mut Scenario, random: &mut Random) {
-    let retention_ms = *random.pick(&[4_000, 15_000]);
+    // Retention that overtakes an open transaction resets its readers again and again, even without a fault.
+    let longest = scenario.workload.transactional().map(|(transactions, _)| transactions.commit_interval).max();
+    let min_ms = (longest.unwrap_or(Span::ZERO) * 2).as_ms() as i64;
+    let retention_ms = min_ms.max(*random.pick(&[4_000, 15_000]));
     for config in brokers(scenario) {
         config.log_segment_bytes = SMALL_SEGMENT;
         config.log_retention_ms = Some(retention_ms);

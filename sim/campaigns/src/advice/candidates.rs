@@ -80,6 +80,8 @@ impl Row<'_> {
         let is_of_reads = Figure::measuring(self.cause.explains) == Some(Figure::ReadOutageNs);
         let client = if is_of_reads { Consumer } else { Producer };
         match self.cause.id {
+            // An fsync for every record is no substitute for the replicas that the cluster could have.
+            CauseId::UnflushedData if self.could_replicate() => Vec::new(),
             CauseId::UnflushedData => vec![self.set_for_topics("flush.messages", "log.flush.interval.messages", "1")],
             CauseId::StaleLeader | CauseId::Reconnect | CauseId::FetchSource if is_of_reads => {
                 vec![self.shorten(Consumer("request.timeout.ms"), SHORT_TIMEOUT_MS), self.fresher_metadata(Consumer)]
@@ -156,6 +158,13 @@ impl Row<'_> {
             topic.0 < scenario.workload.topics || [Topic::CONSUMER_OFFSETS, Topic::TRANSACTION_STATE].contains(topic)
         });
         topics
+    }
+
+    /// Returns whether each affected topic has one replica, although there are brokers for three.
+    fn could_replicate(&self) -> bool {
+        let scenario = &self.settings.scenario;
+        let has_one = |topic: Topic| scenario.workload.replication_factor_of(topic) == 1;
+        scenario.cluster.kafka.initial_brokers().count() >= 3 && self.topics().into_iter().all(has_one)
     }
 
     fn set(&self, property: Property, value: &str) -> Change {

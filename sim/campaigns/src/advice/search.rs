@@ -200,16 +200,21 @@ impl Search<'_> {
     /// Returns the plan with a change; `None` if the result is invalid.
     fn changed(&self, change: &Change) -> Option<Result<Plan, Untested>> {
         let pairs: Vec<_> = change.settings.iter().map(|it| (&it.key, &it.value)).collect();
-        let mut scenario = self.plan.scenario.with_settings(&pairs).ok()?;
+        let configured = self.plan.scenario.with_settings(&pairs).ok();
         // A generated fault may take its length from a timeout. A change must not get credit for a milder fault.
         let gives_schedule = |it: &Scenario| Schedule::draw(it, self.plan.seeds.faults) == self.plan.schedule;
-        if gives_schedule(&self.plan.scenario) && !gives_schedule(&scenario) {
+        if gives_schedule(&self.plan.scenario) && configured.as_ref().is_some_and(|changed| !gives_schedule(changed)) {
             return Some(Err(Untested::OtherFaults));
         }
 
+        let scenario = match configured {
+            configured if change.layout.is_empty() => configured?,
+            Some(configured) => cluster::with_layout(&configured, &change.layout)?,
+            // Before Kafka 3.7, a higher min ISR is valid only once the replicas exist.
+            None => cluster::with_layout(&self.plan.scenario, &change.layout)?.with_settings(&pairs).ok()?,
+        };
         let mut schedule = change.sequence.as_ref().map_or(&self.plan.schedule, |it| &it.schedule).clone();
         if !change.layout.is_empty() {
-            scenario = cluster::with_layout(&scenario, &change.layout)?;
             cluster::follow_sites(&mut schedule, &self.plan.scenario, &scenario);
         }
         Some(Ok(Plan { scenario: Arc::new(scenario), seeds: self.plan.seeds, schedule }))

@@ -48,7 +48,7 @@ pub(crate) fn remedies(subject: &Subject, goal: &Goal, cause: CauseId) -> Vec<Ve
     };
     let mut alternatives =
         if repair.is_empty() { proposals(subject, &BTreeSet::from([cause]), goal.max_outage) } else { vec![repair] };
-    if matches!(cause, ReplicasLost | CauseId::DiskLost | CauseId::UnflushedData) {
+    if matches!(cause, NoReplica | ReplicasLost | CauseId::DiskLost | CauseId::UnflushedData) {
         for changes in &mut alternatives {
             changes.extend(durability(subject, goal, changes));
         }

@@ -33,6 +33,7 @@ pub mod pool;
 pub mod reduced;
 pub mod scored;
 pub mod shards;
+pub mod spared;
 pub mod spec;
 pub mod store;
 pub mod summary;

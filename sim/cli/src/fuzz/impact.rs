@@ -77,8 +77,8 @@ pub(super) struct Impacts<'a> {
     pub(super) unread: Vec<String>,
     /// A sentence on what the schedules did, which a campaign without failures prints.
     pub(super) covered: Option<String>,
-    /// A sentence on what its fault budget leaves out.
-    pub(super) untested: Option<String>,
+    /// Sentences on the failures within its fault budget that it left out.
+    pub(super) untested: Vec<String>,
 }
 
 impl<'a> Impacts<'a> {
@@ -88,7 +88,7 @@ impl<'a> Impacts<'a> {
         one: &'a str,
         not_simulated: &'a [String],
     ) -> Self {
-        Self { results, gates, one, not_simulated, unread: Vec::new(), covered: None, untested: None }
+        Self { results, gates, one, not_simulated, unread: Vec::new(), covered: None, untested: Vec::new() }
     }
 
     /// Returns whether nothing failed, but on a cluster that may not be the user's.
@@ -272,8 +272,10 @@ impl<'a> Impacts<'a> {
     pub(super) fn text(&self) -> String {
         let mut out = self.headline() + "\n";
         rows(&mut out, "Unread", self.unread.iter().skip(self.is_undecided().into()).cloned());
-        rows(&mut out, "Covered", self.covered.clone().filter(|_| self.is_green()));
-        rows(&mut out, "Not tested", self.untested.clone().filter(|_| self.is_green()));
+        if self.is_green() {
+            rows(&mut out, "Covered", self.covered.clone());
+            rows(&mut out, "Untested", self.untested.iter().cloned());
+        }
         let measured = self.measured().count();
         let table = self.table();
         if measured > 0 {

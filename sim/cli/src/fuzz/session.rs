@@ -282,7 +282,8 @@ impl Session {
         impacts.unread = own::unread(spec);
         let base = spec.base().map_err(Failure::Input)?;
         impacts.covered = report::covered(spec, &summary);
-        impacts.untested = subject::untested(spec, &base);
+        impacts.untested.extend(subject::spared(spec, &spec.swarm().map_err(Failure::Input)?, &seeds));
+        impacts.untested.extend(subject::untested(spec, &base));
         if summary.cases > 0 {
             writeln!(out, "{}", impacts.text())?;
         }

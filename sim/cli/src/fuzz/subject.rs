@@ -7,12 +7,13 @@ use faultline_analysis::timeline::many;
 use faultline_campaigns::audit::sample::{STAND_IN, light_load};
 use faultline_campaigns::fuzz::own::Options;
 use faultline_campaigns::fuzz::reduced::needs_exact_pace;
+use faultline_campaigns::fuzz::spared;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::read_spec;
 use faultline_report::report::gates::Gates;
 use faultline_scenario::budget::{self, FaultBudget, IsrRisks, has_eligible_replicas};
 use faultline_scenario::census::Census;
-use faultline_scenario::swarm::{Configuration, Profile};
+use faultline_scenario::swarm::{Configuration, Profile, Swarm};
 use faultline_scenario::{Scenario, library};
 
 use super::args::{FuzzArgs, StrategyArg};
@@ -196,6 +197,15 @@ fn budget_notice(budget: FaultBudget, accepted: IsrRisks, scenario: &Scenario) -
         return limit;
     }
     format!("{limit}. The min ISR lets {LAST_COPY} lose records; `--allow {open}` leaves that out")
+}
+
+/// Names the sites or hosts that these seeds never lost permanently, if there are any.
+pub(super) fn spared(spec: &Spec, swarm: &Swarm, seeds: &[u64]) -> Option<String> {
+    const MAX_NAMES: usize = 3;
+    let mut names = Vec::from_iter(spared::of(spec, swarm, seeds));
+    let more = names.split_off(names.len().min(MAX_NAMES)).len();
+    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    (!names.is_empty()).then(|| format!("The permanent loss of {}{more}; run more seeds.", names.join(", ")))
 }
 
 /// Describes the failures within a campaign's budget that it does not generate; `None` without a budget.
