@@ -56,14 +56,19 @@ fn the_fix_for_a_single_replica_passes_the_campaign() {
             format!("broker.id={id}\nlisteners=PLAINTEXT://kafka{id}:9092\nzookeeper.connect=zk1,zk2,zk3\n");
         write(dir.path(), &format!("{id}.properties"), &properties);
     }
-    let recipe = "fuzz --cluster 1.properties 2.properties 3.properties --kafka-version 3.6.2 --allow known-bugs --topics 1 --partitions 3 \
-                  --rate 3 --fault-budget one-host --max-lost 0 --seeds 0..12";
-    let red = assert_exit(&sim_line(dir.path(), recipe), 1);
-    assert_contains(&red, &["had a replication factor of 1", "min.insync.replicas=2 on the brokers", "Rerun"]);
-    assert!(!red.contains("persistent volumes"), "{red}");
+    let cluster = "--cluster 1.properties 2.properties 3.properties --kafka-version 3.6.2";
+    let recipe = format!("fuzz {cluster} --fault-budget one-host --allow known-bugs --max-lost 0");
+    let line = format!("{recipe} --seeds 1..2");
+    let red = assert_exit(&command(dir.path()).env(FIX_RERUNS, "1").args(line.split(' ')).output().unwrap(), 1);
+    assert_contains(&red, &["had a replication factor of 1"]);
+    line_with(&red, &["Raise the replication factor", "min.insync.replicas=2", "-> 0"]);
 
-    let fixed = format!("{recipe} --replication-factor 3 --set min.insync.replicas=2");
-    assert_contains(&assert_exit(&sim_line(dir.path(), &fixed), 0), &["permanent loss", "Untested"]);
+    let fix = "--replication-factor 3 --set min.insync.replicas=2";
+    let green = assert_exit(&sim_line(dir.path(), &format!("{recipe} {fix} --seeds 0..12")), 0);
+    assert_contains(&green, &["permanent loss", "Untested"]);
+
+    let audit = sim_line(dir.path(), &format!("audit {cluster} {fix} --survive broker-killed --seeds 1"));
+    line_with(&assert_exit(&audit, 0), &["GOAL MET", "outside the goal, DATA LOSS"]);
 }
 
 #[test]

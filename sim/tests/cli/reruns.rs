@@ -96,7 +96,8 @@ fn a_pass_reruns_nothing() {
 fn acks_is_not_blamed_for_records_that_acks_all_would_lose_too() {
     let report = run(ONE_REPLICA, "--rate 6");
     assert_eq!(report.causes("lost_records", "id"), ["replicas-lost"]);
-    assert_eq!(report.all("fix", "set")[0], json!(["replication.factor=3"]));
+    let replicated = json!(["replication.factor=3", "min.insync.replicas=2", "producer.acks=all"]);
+    assert_eq!(report.all("fix", "set")[0], replicated);
     let power_loss = ONE_REPLICA.replace("for: forever", "for: 5s");
     assert_eq!(run_within("0", &power_loss, "").causes("lost_records", "id"), ["unflushed-data"]);
 }
