@@ -23,7 +23,10 @@ pub fn of(spec: &Spec, whole: &Swarm, seeds: &[u64]) -> BTreeSet<String> {
     let mut spared = budget.victims(&whole.base, |_| true);
     for seeds in seeds.chunk_by(|one, next| spec.world_of(*one) == spec.world_of(*next)) {
         let number = spec.world_of(seeds[0]);
-        let configuration = reduced.as_ref().filter(|_| !reduced::is_whole(number)).unwrap_or(whole).world(number);
+        let configuration = match &reduced {
+            Some(reduced) if !reduced::is_whole(number) => reduced.world(number),
+            _ => whole.world(number),
+        };
         for seed in seeds {
             let incidents = budget::incidents(&configuration, spec.profile, budget, options.accepted, *seed);
             let lost = budget.victims(&configuration, |host| incidents.iter().any(|incident| incident.loses(host)));

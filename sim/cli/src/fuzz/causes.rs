@@ -74,9 +74,11 @@ pub(super) fn fixes(
         advice::complete(&plan, &finished, &mut result, budget);
 
         // A run can have several effects, and the group is about one of them.
-        let own = results[&group.smallest].cause().and_then(|own| result.causes.iter().find(|it| it.text == own.text));
         let mut fixes = verdict::fixes(&result, false);
-        if let Some(first) = own.and_then(|cause| cause.fix.as_ref()) {
+        if let Some(own) = results[&group.smallest].cause()
+            && let Some(cause) = result.causes.iter().find(|cause| cause.text == own.text)
+            && let Some(first) = &cause.fix
+        {
             fixes.retain(|fix| fix != first);
             fixes.insert(0, first.clone());
         }
