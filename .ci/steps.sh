@@ -49,7 +49,16 @@ run_named() {
 
 # Prints the commit from which changes count. Prints nothing if the history does not reach that far.
 base_commit() {
-  git rev-parse --quiet --verify "${CI_BASE:-}^{commit}" 2>/dev/null || git rev-list -1 --first-parent --before='1 day ago' HEAD || true
+  git rev-parse --quiet --verify "${CI_BASE:-}^{commit}" 2>/dev/null && return
+  local yesterday checked
+  yesterday=$(git rev-list -1 --first-parent --before='1 day ago' HEAD) || return 0
+  checked=$(grep -v '^#' .ci/checked 2>/dev/null) || checked=''
+  # A day's commits can touch the paths of every step. Those that have already passed their steps do not count again.
+  if git merge-base --is-ancestor "$checked" HEAD 2>/dev/null && git merge-base --is-ancestor "${yesterday:-$checked}" "$checked"; then
+    echo "$checked"
+  else
+    echo "$yesterday"
+  fi
 }
 
 # Usage: has_changed BASE PATH...
@@ -68,8 +77,8 @@ choose_steps() {
   for entry in "${steps[@]}"; do
     read -ra fields <<<"$entry"
     if [[ ${1:-} != all && ${fields[3]} != always ]]; then
-      # A change to the gate itself can break any step.
-      if [ "${fields[3]}" = all ] || ! has_changed "$base" .ci "${fields[@]:3}"; then
+      # A change to the steps' definitions can break any step. The `gate` step tests this file.
+      if [ "${fields[3]}" = all ] || ! has_changed "$base" .ci/run .ci/wheel-requirements.txt "${fields[@]:3}"; then
         idle+=("${fields[0]}")
         continue
       fi
