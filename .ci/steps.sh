@@ -93,9 +93,10 @@ choose_steps() {
 }
 
 # Usage: start_lane COMMAND...
-# Starts a command that runs steps and prints their summary. It gets only the CPU time that the other steps leave unused.
+# Starts a command that runs steps and prints their summary. It yields to the other steps, but at the lowest priority a slow
+# machine would starve it until its time limit.
 start_lane() {
-  nice -n 19 "$@" </dev/null >"$lane_log" 2>&1 &
+  nice -n 10 "$@" </dev/null >"$lane_log" 2>&1 &
   lane=$!
 }
 

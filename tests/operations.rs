@@ -312,6 +312,18 @@ fn a_rolling_upgrade_stops_one_broker_at_a_time() {
 }
 
 #[test]
+fn a_broker_that_is_added_after_an_upgrade_has_the_new_version() {
+    for (mode, version) in [(ZOOKEEPER, "3.9.1"), (KRAFT, "4.1.1")] {
+        let upgrade = format!("at: 1s, step: rolling-upgrade, version: {version}");
+        let run = rehearse(mode, &[&upgrade, "step: finalize-upgrade", "step: add-broker, broker: 5"], &[]);
+        assert_eq!(run.outcomes(), [Done, Done, Done], "{:?}", run.steps());
+        let upgraded =
+            run.reporters(|what| matches!(what, Observation::Reconfigured { version: new, .. } if **new == *version));
+        assert!(upgraded.contains(&"broker5".to_owned()), "{mode}: {upgraded:?}");
+    }
+}
+
+#[test]
 fn an_upgrade_cannot_be_finalized_while_a_broker_is_old() {
     for (mode, version, nodes) in [(ZOOKEEPER, "3.9.1", "1, 2, 3"), (KRAFT, "4.1.1", "101, 102, 103, 1, 2, 3")] {
         let upgrade = format!("at: 1s, step: rolling-upgrade, version: {version}, nodes: [{nodes}]");

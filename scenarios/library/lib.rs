@@ -82,6 +82,7 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "static-leader-misses-partitions",
     "retry-outside-window",
     "divergence-below-log-start",
+    "observer-ahead-of-quorum",
     "validation-by-end-alone",
     "no-min-isr",
     "unclean-election-default",

@@ -95,7 +95,12 @@ impl MetadataCache {
     /// Returns whether the request has an older state of some partition than the cache. That happens when the kernel
     /// delivers the request late, on a connection that the controller has already closed.
     pub fn is_stale_update(&self, request: &UpdateMetadataRequest) -> bool {
-        request.partitions.iter().any(|incoming| {
+        self.has_newer_state(&request.partitions)
+    }
+
+    /// Returns whether the cache has a later state of any of these partitions.
+    pub(crate) fn has_newer_state(&self, partitions: &[PartitionLeadership]) -> bool {
+        partitions.iter().any(|incoming| {
             self.partitions.get(incoming.partition).is_some_and(|known| {
                 let version = |leadership: &PartitionLeadership| {
                     (leadership.state.leader_epoch, leadership.state.partition_epoch)

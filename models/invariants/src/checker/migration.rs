@@ -13,8 +13,7 @@ use faultline_types::zk::protocol::Txn;
 use super::InvariantChecker;
 use crate::config::ProcessKind;
 use crate::migration::{Migration, copy, dual_write, rollback, writers};
-use crate::views::store::StoreEvent;
-use crate::views::store::Takeover;
+use crate::views::store::{EligibleLeaders, StoreEvent, Takeover};
 
 impl InvariantChecker {
     pub(super) fn on_migration_event(&mut self, event: &MigrationEvent, at: Instant, process: ProcessId) {
@@ -141,7 +140,9 @@ impl InvariantChecker {
         }
         match (before, state) {
             (Some(MigrationState::PreMigration), Some(MigrationState::Migration)) => {
-                copy::check(&migration.znodes.metadata, &copy.unwrap_or_default(), views, &mut self.check_log);
+                let (copy, changed) = (copy.unwrap_or_default(), StoredMetadata::of_image(&quorum.image));
+                copy::check(&migration.znodes.metadata, &copy, views, &mut self.check_log);
+                self.on_elections_in_copy(&copy, &changed, at);
                 if let Some(migration) = self.migration.take_if(|it| !it.is_kraft) {
                     self.adopt_metadata_log(migration, at, process);
                 }
@@ -156,6 +157,17 @@ impl InvariantChecker {
             _ => {}
         }
         migration.is_kraft && state != Some(MigrationState::PreMigration) && state.is_some()
+    }
+
+    /// Records the unclean elections that follow the copy in its batch. The takeover reports no previous states, so it
+    /// cannot show them.
+    fn on_elections_in_copy(&mut self, copy: &StoredMetadata, changed: &StoredMetadata, at: Instant) {
+        for (id, stored) in changed.partitions() {
+            let before = copy.partition(id).and_then(|copied| copied.state.as_ref());
+            if let (Some(partition), Some(now)) = (self.seen.roster.partition(id), &stored.state) {
+                self.seen.preconditions.on_election(partition, before, &EligibleLeaders::default(), now, at);
+            }
+        }
     }
 
     fn adopt_metadata_log(&mut self, migration: Box<Migration>, at: Instant, process: ProcessId) {

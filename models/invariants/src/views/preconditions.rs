@@ -288,6 +288,23 @@ impl Preconditions {
         }
     }
 
+    /// Records the change from `before` to `now` if it is an unclean election that the configuration allows.
+    pub(crate) fn on_election(
+        &mut self,
+        partition: usize,
+        before: Option<&LeaderAndIsr>,
+        reserve: &EligibleLeaders,
+        now: &LeaderAndIsr,
+        at: Instant,
+    ) {
+        if is_unclean(before, reserve, now)
+            && let Some(permit) = self.election(partition, at)
+        {
+            let epoch = now.leader_epoch;
+            self.partitions[partition].unclean.push(Unclean { at, epoch, permit, kept_to: None, to: None });
+        }
+    }
+
     /// Handles a change of a partition's stored state.
     pub(crate) fn on_partition_state(
         &mut self,
@@ -298,12 +315,7 @@ impl Preconditions {
         roster: &Roster,
         at: Instant,
     ) {
-        if is_unclean(before, reserve, now)
-            && let Some(permit) = self.election(partition, at)
-        {
-            let epoch = now.leader_epoch;
-            self.partitions[partition].unclean.push(Unclean { at, epoch, permit, kept_to: None, to: None });
-        }
+        self.on_election(partition, before, reserve, now, at);
         if self.open == 0 {
             return;
         }

@@ -280,6 +280,7 @@ fn a_release_has_the_defects_of_its_time() {
             "static-leader-misses-partitions",
             "retry-outside-window",
             "divergence-below-log-start",
+            "observer-ahead-of-quorum",
         ]
     );
     for (defect, with, without) in [

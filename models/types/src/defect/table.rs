@@ -934,4 +934,11 @@ defects! {
     DivergenceBelowLogStart = "X37", "divergence-below-log-start", Kafka {
         ticket: "LeaderEpochFileCache.endOffsetFor, no ticket found", invariants: ["R-CONSISTENT-READ", "J-DUPLICATE", "J-INCONSISTENT-OFFSETS"], fixed_in: "never", since: "2.7.0",
     }
+    /// No ticket, KRaft mode: a broker learns an epoch from a voter whose elections fail, and that voter then loses its
+    /// disk. The others elect a leader in a lower epoch, which rejects the broker's fetches with UNKNOWN_LEADER_EPOCH.
+    /// The broker gets no metadata, and keeps its old roles, until the quorum reaches its epoch. Found by fuzzing.
+    /// Faultline's fix: the leader adopts the epoch of such a fetch, as Raft does with any request.
+    ObserverAheadOfQuorum = "X38", "observer-ahead-of-quorum", Kafka {
+        ticket: "KafkaRaftClient.validateLeaderOnlyRequest, no ticket found", invariants: ["L-ALL-REGISTERED", "R-ONE-ACTING-LEADER", "L-METADATA-CONVERGES", "L-ISR-FULL", "L-NO-OFFLINE"], fixed_in: "never", since: "2.8.0",
+    }
 }

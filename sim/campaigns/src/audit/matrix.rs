@@ -66,7 +66,7 @@ impl Matrix {
         let mut matrix = Self::run(audit, &sample, &failures, &seeds)?;
         for (outcome, failure) in matrix.outcomes.iter_mut().zip(&failures) {
             if outcome.status == Status::Fail {
-                attribute(outcome, failure);
+                attribute(outcome, failure, &[]);
             }
             for text in outcome.causes.iter_mut().map(|cause| &mut cause.text).chain([&mut outcome.headline]) {
                 *text = sample.translate(text);

@@ -42,6 +42,7 @@ use faultline_run::run::Finished;
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
+use faultline_types::defect::Defect;
 use faultline_types::id::TopicPartition;
 use faultline_types::observation::StepOutcome;
 use faultline_types::time::{Instant, Span};
@@ -198,7 +199,8 @@ impl Audit<'_> {
 }
 
 /// Reruns the worst seed of a failure that violated an invariant, and puts the causes of the violation first.
-fn attribute(outcome: &mut Outcome, failure: &Failure) {
+/// Returns the known bugs behind it. `likely` are those of a similar failure.
+fn attribute(outcome: &mut Outcome, failure: &Failure, likely: &[Defect]) -> Vec<Defect> {
     let plan = Plan::new(failure.scenario.clone(), outcome.worst_seed.into());
     let (finished, mut result) = RunResult::of_run(plan.begin());
     let of_violation = |result: &RunResult| -> Vec<NamedCause> {
@@ -206,9 +208,10 @@ fn attribute(outcome: &mut Outcome, failure: &Failure) {
         causes.map(NamedCause::from).collect()
     };
     let untested = of_violation(&result);
-    bugs::attribute(&plan, &finished, &mut result);
+    bugs::attribute_violation(&plan, &finished, &mut result, likely);
     outcome.causes.retain(|cause| untested.iter().all(|it| it.id != cause.id));
     outcome.causes.splice(0..0, of_violation(&result));
+    result.bugs
 }
 
 fn trial(failure: &Failure, seed: u64) -> Trial {

@@ -28,17 +28,21 @@ use crate::result::RunResult;
 
 /// Violations this close to each other are one failure that several invariants detect.
 const SAME_FAILURE: Span = Span::from_secs(1);
+/// Number of suspects that one rerun fixes together, before they are tested one by one.
+const GROUP: usize = 4;
 /// Size of the largest run whose report may spend the hundred or so reruns that forks take.
 const MAX_FORKED_EVENTS: u64 = Budget::THOROUGH.events / 100;
 
 /// Adds the known bugs behind the first violation, and behind an unexplained stall, to the result's causes, and removes
 /// a mechanism that reruns refute.
 pub fn attribute(plan: &Plan, finished: &Finished, result: &mut RunResult) {
-    attribute_violation(plan, finished, result);
+    attribute_violation(plan, finished, result, &[]);
     stalls::attribute(plan, finished, result);
 }
 
-fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunResult) {
+/// Adds the known bugs behind the first violation to the result's causes. `likely` are the culprits of a similar run,
+/// which are tested first.
+pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunResult, likely: &[Defect]) {
     // A violation that does not fail the run was allowed, and so has its bugs already.
     let Some(mut inquiry) = Inquiry::new(plan, finished).filter(|_| result.status() == Status::Fail) else { return };
     let explanation = result.impact.transactions.explanation.filter(|it| it.invariant == inquiry.violation.law);
@@ -46,7 +50,8 @@ fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunResult)
         return;
     }
     let observed = explanation.and_then(|it| it.defect);
-    let found = inquiry.search(observed);
+    let likely = likely.iter().copied().find(|bug| inquiry.suspects.contains(bug));
+    let found = inquiry.search(observed.or(likely));
     let is_refuted = observed.is_some_and(|bug| found.as_ref().is_ok_and(|found| !found.culprits.contains(&bug)));
     let refuted = explanation.filter(|_| is_refuted).map(|it| it.cause);
     result.bugs.extend(found.iter().flat_map(|found| &found.culprits));
@@ -115,9 +120,9 @@ impl<'a> Inquiry<'a> {
         Some(Self { plan, violation, suspects, original: finished.recorded.clone(), budget: Budget::THOROUGH })
     }
 
-    /// Tests the suspects. `observed` is one whose mechanism the events show.
-    fn search(&mut self, observed: Option<Defect>) -> Result<Found, Untested> {
-        if let Some(bug) = observed
+    /// Tests the suspects. `first` is one whose mechanism the events show, or that a similar run has convicted.
+    fn search(&mut self, first: Option<Defect>) -> Result<Found, Untested> {
+        if let Some(bug) = first
             && self.rerun(&[bug])? == Fate::Gone
         {
             return Ok(Found { culprits: vec![bug], ..Found::default() });
@@ -131,11 +136,15 @@ impl<'a> Inquiry<'a> {
         }
         let mut necessary = Vec::new();
         let mut ran = Vec::new();
-        for &bug in &suspects {
-            match self.rerun(&[bug])? {
-                Fate::Gone => necessary.push(bug),
-                Fate::Changed => ran.push(bug),
-                Fate::Same => {}
+        // Most suspects' branches never run, and one identical rerun clears a whole group of them.
+        let group_size = if suspects.len() > GROUP { GROUP } else { 1 };
+        let mut groups: Vec<&[Defect]> = suspects.chunks(group_size).rev().collect();
+        while let Some(group) = groups.pop() {
+            match (self.rerun(group)?, group) {
+                (Fate::Same, _) => {}
+                (Fate::Gone, [bug]) => necessary.push(*bug),
+                (Fate::Changed, [bug]) => ran.push(*bug),
+                _ => groups.extend(group.chunks(1).rev()),
             }
         }
         if !necessary.is_empty() {

@@ -55,10 +55,11 @@ impl GroupCoordinator {
             return Ok(());
         };
         let previous_leader = group.leader;
-        let must_hand_over =
-            group.members[&old].owes_rebalance() && !self.defects.has(Defect::StaticReturnStrandsPartitions);
-        // A real client's assignment is opaque.
+        let was_revoking = group.members[&old].owes_rebalance();
+        let must_hand_over = was_revoking && !self.defects.has(Defect::StaticReturnStrandsPartitions);
+        // A partition that is being revoked has no owner either, but it is not new. A real client's assignment is opaque.
         let has_missed_partitions = previous_leader == Some(old)
+            && !was_revoking
             && join.subscription.encoded.is_none()
             && !self.defects.has(Defect::StaticLeaderMissesPartitions)
             && group.is_assignment_outdated(host.cache);

@@ -84,10 +84,11 @@ impl Prep {
     fn ephemerals(&self, tree: &DataTree, session: SessionId) -> Vec<Path> {
         let mut paths: ChunkedSet<Path> = tree.ephemerals_of(session).cloned().collect();
         for (path, record) in &self.by_path {
-            if !record.exists {
-                paths.remove(path);
-            } else if record.owner == session {
+            // Only a path's last change is kept, so another owner means that the session's node was deleted before.
+            if record.exists && record.owner == session {
                 paths.insert(path.clone());
+            } else {
+                paths.remove(path);
             }
         }
         paths.into_iter().collect()

@@ -70,6 +70,7 @@ const MORE_OF_KRAFT: &[Defect] = &[
     Defect::LastLeaderRecordedLate,
     Defect::SelfRemovalDeadlock,
     Defect::AbortEscapesFencing,
+    Defect::ObserverAheadOfQuorum,
 ];
 
 /// Returns whether a bug exists only in KRaft mode.

@@ -4,6 +4,7 @@ mod lead_in;
 mod phases;
 
 use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
 use faultline_report::report::answer::Status;
 use faultline_scenario::Scenario;
@@ -13,6 +14,7 @@ use faultline_scenario::migration::{self, Blocker};
 use faultline_scenario::operation::Operation;
 use faultline_scenario::operation::migration::{Goal as StepGoal, MigrationStep};
 use faultline_scenario::schedule::Planned;
+use faultline_types::defect::Defect;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::migration::NEWEST_VERSION;
 use faultline_types::time::Span;
@@ -148,11 +150,23 @@ impl Rehearsal {
             outcome.meets_goal = outcome.meets_goal.map(|meets| meets && is_sound);
             cells.push(Cell { phase, outcome, failed_step });
         }
+        // One failure mostly meets the same bug in each phase. Only its first violation gets the whole search, whichever
+        // thread comes first, so that the report does not depend on the threads.
+        let first_of_row = vec![OnceLock::new(); rows];
+        let attributed = |index: usize, likely: &[Defect]| {
+            let mut outcome = cells[index].outcome.clone();
+            let bugs = attribute(&mut outcome, &failures[index].1, likely);
+            (outcome, bugs)
+        };
         let explain = |index: u64| {
-            let mut cell = cells[index as usize].clone();
+            let (index, row) = (index as usize, index as usize / phases);
+            let mut cell = cells[index].clone();
             let outcome = &mut cell.outcome;
             if outcome.status == Status::Fail {
-                attribute(outcome, &failures[index as usize].1);
+                let first =
+                    (row * phases..index).find(|cell| cells[*cell].outcome.status == Status::Fail).unwrap_or(index);
+                let (of_first, bugs) = first_of_row[row].get_or_init(|| attributed(first, &[]));
+                *outcome = if index == first { of_first.clone() } else { attributed(index, bugs).0 };
             }
             for text in outcome.causes.iter_mut().map(|cause| &mut cause.text).chain([&mut outcome.headline]) {
                 *text = sample.translate(text);

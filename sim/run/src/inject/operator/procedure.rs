@@ -140,9 +140,9 @@ fn rolling(roll: &Roll, scenario: &Scenario, nodes: &Nodes) -> Vec<Action> {
     let all = controllers.filter(|id| kafka.broker(*id).is_none()).chain(kafka.brokers.iter().map(|broker| broker.id));
     let order: Vec<BrokerId> = if roll.nodes.is_empty() { all.collect() } else { roll.nodes.clone() };
     let Roll { until, timeout, grace, .. } = *roll;
+    let install = NodeAction::Install { version: roll.version.clone(), properties: roll.properties.clone() };
     let restart = |node: BrokerId| {
-        let install = NodeAction::Install { version: roll.version.clone(), properties: roll.properties.clone() };
-        let actions = [NodeAction::Stop { grace }, install, NodeAction::Start];
+        let actions = [NodeAction::Stop { grace }, install.clone(), NodeAction::Start];
         let mut actions: Vec<Action> = actions.into_iter().map(|action| Action::Node(node, action)).collect();
         actions.push(Action::AwaitProcess { node, timeout });
         if kafka.broker(node).is_some() {
@@ -153,7 +153,16 @@ fn rolling(roll: &Roll, scenario: &Scenario, nodes: &Nodes) -> Vec<Action> {
         }
         actions
     };
-    order.into_iter().filter(|node| nodes.is_running(*node, scenario)).flat_map(restart).collect()
+    let mut actions = Vec::new();
+    for node in order {
+        if nodes.is_running(node, scenario) {
+            actions.extend(restart(node));
+        } else if kafka.broker(node).is_some() && !nodes.is_removed(node) {
+            // A broker on standby must later join with the version and the properties of the others.
+            actions.push(Action::Node(node, install.clone()));
+        }
+    }
+    actions
 }
 
 fn start_moves(moves: Moves) -> Action {

@@ -320,7 +320,7 @@ impl Raft {
 
     /// Moves to a new epoch with an unknown leader. A running election timeout is not restarted, because a stream of
     /// new epochs would postpone the election forever.
-    fn become_unattached(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
+    pub(super) fn become_unattached(&mut self, ctx: &mut Ctx<'_>, epoch: i32) {
         self.end_change(ctx, VoterChangeEnd::LeaderGone);
         let deadline = match &self.role {
             _ if !self.is_voter() => Instant::MAX,

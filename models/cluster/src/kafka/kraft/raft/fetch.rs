@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use faultline_types::defect::Defect;
 use faultline_types::fingerprint::Unhashed;
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
@@ -40,6 +41,10 @@ impl Raft {
         let RaftRequest::Fetch { replica, epoch, offset, last_epoch, high_watermark, max_wait } = request else {
             return;
         };
+        let is_behind = epoch > self.disk.election.epoch && matches!(self.role, Role::Leader(_));
+        if is_behind && !self.spec.defects.has(Defect::ObserverAheadOfQuorum) {
+            self.become_unattached(ctx, epoch);
+        }
         let fetch = Fetch { replica, epoch, offset, last_epoch, high_watermark };
         let response = self.answer_fetch(ctx, fetch);
         let waits = match &response.answer {

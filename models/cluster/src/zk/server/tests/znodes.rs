@@ -198,3 +198,27 @@ fn a_server_that_is_behind_the_client_refuses_it() {
     e.dial(1, 0);
     assert!(!e.client(1).connected && e.client(1).conn.is_none() && !e.client(1).expired);
 }
+
+#[test]
+fn a_closing_session_spares_a_node_that_another_is_replacing() {
+    let mut e = served();
+    let leader = e.leader().unwrap();
+    let followers: Vec<u16> = (0..3).filter(|id| *id != leader).collect();
+    e.dial(0, leader);
+    e.dial(1, leader);
+    assert!(e.ask(0, create_as("/lock", CreateMode::Ephemeral)).is_ok());
+
+    // The leader prepares all three requests before it can commit any.
+    e.hold_between(&[leader], &followers);
+    e.send(1, Op::Multi(vec![delete("/lock", ANY_VERSION), create("/lock")]));
+    e.ms(10);
+    e.send(0, Op::CloseSession);
+    e.ms(10);
+    let write = e.send(1, set("/lock", 0));
+    e.ms(10);
+    e.release_between(&[leader], &followers);
+    e.ms(1_000);
+
+    assert!(matches!(e.reply(1, write), Some(Ok(_))), "{:?}", e.reply(1, write));
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
+}

@@ -16,7 +16,9 @@ use crate::kafka::broker::mode::quorum_client::QuorumClient;
 use crate::kafka::channel::ConnInput;
 use crate::kafka::kraft::KraftTimer;
 use crate::kafka::kraft::raft::{RaftEvent, RaftSpec};
-use crate::kafka::protocol::{ErrorCode, LeaderAndIsrRequest, Origin, Response, UpdateMetadataRequest};
+use crate::kafka::protocol::{
+    ErrorCode, LeaderAndIsrRequest, Origin, PartitionLeadership, Response, UpdateMetadataRequest,
+};
 use crate::messages::{Ctx, Timer};
 
 /// A migrating broker's link to the quorum.
@@ -29,7 +31,7 @@ pub(super) struct Migrating {
     follows_kraft: bool,
     /// Whether any came from one, so that the broker may know partition epochs that are not znode versions.
     pub(super) has_followed_kraft: bool,
-    /// The controller epoch of the last incremental UpdateMetadata. A full request of that epoch is late.
+    /// The controller epoch of the last incremental UpdateMetadata.
     incremental_epoch: Option<i32>,
 }
 
@@ -58,9 +60,11 @@ impl Migrating {
         }
     }
 
-    /// Returns whether a full request of this epoch may replace the broker's state.
-    fn trusts_full(&self, controller_epoch: i32, parts: &Parts) -> bool {
-        self.incremental_epoch != Some(controller_epoch) || parts.spec.defects.has(Defect::LateUpdateMetadata)
+    /// Returns whether a full request of this epoch may replace the broker's state. The order of arrival alone does not
+    /// show that it is late, because a driver also sends incremental requests while it syncs ZooKeeper.
+    fn trusts_full(&self, controller_epoch: i32, partitions: &[PartitionLeadership], parts: &Parts) -> bool {
+        let is_late = self.incremental_epoch == Some(controller_epoch) && parts.cache.has_newer_state(partitions);
+        !is_late || parts.spec.defects.has(Defect::LateUpdateMetadata)
     }
 
     /// Handles the next event of the Raft layer. Returns whether there was one.
@@ -155,16 +159,15 @@ impl ZooKeeperMode {
         });
         let response = match (request, accepted) {
             (KraftControl::LeaderAndIsr { request, is_full }, Ok(migrating)) => {
-                change_roles(ctx, parts, request, *is_full && migrating.trusts_full(request.controller_epoch, parts))
+                let is_trusted =
+                    *is_full && migrating.trusts_full(request.controller_epoch, &request.partitions, parts);
+                change_roles(ctx, parts, request, is_trusted)
             }
             (KraftControl::UpdateMetadata { request, is_full }, Ok(migrating)) => {
                 migrating.follow(ctx, true);
-                update_metadata(
-                    ctx,
-                    parts,
-                    request,
-                    *is_full && migrating.trusts_full(request.controller_epoch, parts),
-                );
+                let is_trusted =
+                    *is_full && migrating.trusts_full(request.controller_epoch, &request.partitions, parts);
+                update_metadata(ctx, parts, request, is_trusted);
                 if !is_full {
                     migrating.incremental_epoch = Some(request.controller_epoch);
                 }
