@@ -301,3 +301,21 @@ fn a_producer_without_a_delivery_timeout_gets_a_new_epoch_for_a_recreated_topic(
         |seen: &Observed| matches!(seen.what, Observation::SendOk { partition, .. } if partition.partition == 1);
     assert!(all.iter().any(|seen| seen.at > recreated && is_written(seen)));
 }
+
+#[test]
+fn a_broker_applies_a_current_full_request_that_follows_an_incremental_one() {
+    let all = observed(include_str!("data/false-alarms/full-request-after-incremental.yaml"), 250_290, 2_002_324);
+    let deposes_stray = |seen: &[Observed]| {
+        matches!(
+            [&seen[0].what, &seen[1].what, &seen[2].what],
+            [Observation::Migration { .. }, Observation::LeaderEnd { .. }, Observation::LogDeleted { .. }]
+        )
+    };
+    assert!(all.windows(3).any(deposes_stray));
+}
+
+#[test]
+fn an_unclean_election_in_the_batch_of_the_copy_may_lose_records() {
+    let finished = passing(include_str!("data/false-alarms/unclean-election-in-copy.yaml"), 250_485, 2_003_881);
+    assert!(is_allowed(&finished, "R-CANDIDATE-COMPLETE"));
+}

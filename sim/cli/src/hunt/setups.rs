@@ -45,7 +45,9 @@ pub(super) fn of(defect: Defect) -> Setup {
         | Defect::FetchDuringRevocation
         | Defect::EpochZeroRefused
         | Defect::StableFetchTimesOut => Setup::generated(Applications),
-        Defect::UnfenceNeedsLogEnd => Setup::generated(Everything).with(&[("kafka.version", "3.9.1")]),
+        Defect::UnfenceNeedsLogEnd | Defect::ObserverAheadOfQuorum => {
+            Setup::generated(Everything).with(&[("kafka.version", "3.9.1")])
+        }
         Defect::LeaderWithoutAddress
         | Defect::LeaderFoundInVain
         | Defect::UntranslatedCheckpoint
@@ -130,6 +132,7 @@ pub(super) fn of(defect: Defect) -> Setup {
             Setup::narrowed(Applications, &[KillClient, RestartClient, PauseClient])
                 .with(&[("rate", "1"), ("lan", "200ms")])
         }
+        Defect::UnorderedCoordinatorLoad => Setup::narrowed(Everything, &[SeeSaw]).with(&[("rate", "2")]),
         Defect::FollowerHwAcksCommit => {
             Setup::narrowed(Applications, &[IsolateCoordinator, KillClient]).with(&[("rate", "2")])
         }
