@@ -319,3 +319,11 @@ fn an_unclean_election_in_the_batch_of_the_copy_may_lose_records() {
     let finished = passing(include_str!("data/false-alarms/unclean-election-in-copy.yaml"), 250_485, 2_003_881);
     assert!(is_allowed(&finished, "R-CANDIDATE-COMPLETE"));
 }
+
+#[test]
+fn a_sync_after_an_unstored_copy_claims_no_change_that_it_has_yet_to_write() {
+    let all = observed(include_str!("data/false-alarms/sync-after-unstored-copy.yaml"), 251_367, 2_010_943);
+    assert!(
+        all.iter().any(|seen| format!("{:?}", seen.what).contains("the copy of the metadata from ZooKeeper failed"))
+    );
+}

@@ -122,7 +122,9 @@ impl Driver {
     pub(super) fn after_claim(&mut self, ctx: &mut Ctx<'_>) {
         let has_copy = self.image.migration() == Some(MigrationState::Migration);
         if has_copy && !self.progress.is_copied() {
-            self.advance(self.position.1 as u64, self.position.0);
+            // The lowest position that marks the copy as done. Each write of the sync stores it, so the current position
+            // would cover changes that ZooKeeper does not have yet.
+            self.advance(1, 1);
         }
         let skips_copy = has_copy || self.progress.is_copied() && self.defects.has(Defect::StaleMigrationNode);
         self.enter(ctx, if skips_copy { DriverState::SyncKraftToZk } else { DriverState::ZkMigration });
