@@ -42,7 +42,9 @@ impl Raft {
             return;
         };
         let is_behind = epoch > self.disk.election.epoch && matches!(self.role, Role::Leader(_));
-        if is_behind && !self.spec.defects.has(Defect::ObserverAheadOfQuorum) {
+        // A broker that kept the log of an earlier quorum is ahead too, and adopting its epoch would hide that bug.
+        let defects = self.spec.defects;
+        if is_behind && !defects.has(Defect::ObserverAheadOfQuorum) && !defects.has(Defect::OldMetadataLogKept) {
             self.become_unattached(ctx, epoch);
         }
         let fetch = Fetch { replica, epoch, offset, last_epoch, high_watermark };
