@@ -273,6 +273,9 @@ fn a_lost_disk_or_host_allows_what_follows_from_it() {
     for (text, seed, invariant) in [
         (include_str!("data/false-alarms/removal-after-lost-disk.yaml"), 200_752, "L-ONE-CONTROLLER"),
         (include_str!("data/false-alarms/lost-disk-and-lost-voter.yaml"), 200_813, "L-ONE-CONTROLLER"),
+        (include_str!("data/false-alarms/overlapping-voter-changes.yaml"), 1_704, "L-ONE-CONTROLLER"),
+        (include_str!("data/false-alarms/two-failed-removals.yaml"), 4_352, "R-ONE-ACTING-LEADER"),
+        (include_str!("data/false-alarms/frozen-high-watermark.yaml"), 1_074, "J-UNSEEN"),
         (include_str!("data/false-alarms/stale-end-offset.yaml"), 202_253, "L-PRODUCE"),
         (include_str!("data/false-alarms/acknowledged-without-successor.yaml"), 203_108, "R-NO-GLOBAL-LOSS"),
         (include_str!("data/false-alarms/forgotten-leader.yaml"), 100_302, "R-ONE-ACTING-LEADER"),

@@ -295,7 +295,11 @@ impl InvariantChecker {
                 lost_write::check(partition, records, &self.transactions, views, &mut check_log);
                 match waivers.unreliable_final_read(partition) {
                     Some(why) => unreliable = Some(why),
-                    None => read_to_end |= unseen::check(partition, records, &self.transactions, views, &mut check_log),
+                    None => {
+                        let frozen = waivers.frozen_high_watermark(partition);
+                        read_to_end |=
+                            unseen::check(partition, records, &self.transactions, frozen, views, &mut check_log);
+                    }
                 }
                 ack_stable::finish(partition, records, views, &mut check_log);
             }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
+use faultline_types::kafka::kraft::voters::Voters;
 use faultline_types::kafka::start::Backlog;
 use faultline_types::time::Instant;
 
@@ -118,16 +119,19 @@ impl InvariantChecker {
         };
         // A change of voters takes effect before it commits, so it can leave the survivors without a majority. So can a
         // lost disk.
-        let has_pending_quorum = || {
-            let processes = (0..).map(ProcessId).zip(&roster.config.processes);
-            let is_pending = |kind| matches!(kind, ProcessKind::Controller(node) if self.quorum.is_pending_voter(node));
-            let pending: Vec<ProcessId> = processes.filter(|(_, it)| is_pending(it.kind)).map(|(id, _)| id).collect();
+        let can_elect = |all: &[ProcessId]| {
             let has_lost_vote = |voter: &ProcessId| roster.node(*voter).is_some_and(|it| self.quorum.has_lost_vote(it));
             let mut voting = permanent.survivors.clone();
-            voting.add(Damage::Stopped(pending.iter().chain(&voters).copied().filter(has_lost_vote).collect()));
-            // The change may also never have been written.
-            [&pending, &voters].into_iter().all(|all| voting.assess(&roster.config, all).has_quorum)
+            voting.add(Damage::Stopped(all.iter().copied().filter(has_lost_vote).collect()));
+            voting.assess(&roster.config, all).has_quorum
         };
+        let processes_of = |pending: Voters| -> Vec<ProcessId> {
+            let votes = |kind| matches!(kind, ProcessKind::Controller(node) if pending.of(node).is_some());
+            let processes = (0..).map(ProcessId).zip(&roster.config.processes);
+            processes.filter(|(_, process)| votes(process.kind)).map(|(id, _)| id).collect()
+        };
+        let has_pending_quorum =
+            || can_elect(&voters) && self.quorum.pending_voters().all(|pending| can_elect(&processes_of(pending)));
         let has_quorum = assessment.has_quorum && (!is_kraft || has_pending_quorum());
         permanent.has_quorum = has_quorum && (!needs_both || has_other());
         permanent.voters = voters;

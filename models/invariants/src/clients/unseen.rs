@@ -3,7 +3,7 @@
 
 use faultline_types::time::Span;
 
-use crate::check_log::{CheckLog, Invariant};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::transactions::TxnInvariants;
 use crate::views::Views;
 use crate::views::records::Records;
@@ -11,11 +11,12 @@ use crate::views::records::Records;
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, unseen (final polls); precondition: KIP-106, KIP-903, KIP-966";
 
 /// Checks a partition's complete history. Returns whether a consumer reached the end of the partition; if none did, the
-/// liveness invariants report the missing final read.
+/// liveness invariants report the missing final read. `frozen` is the reason why the high watermark cannot advance, if any.
 pub(crate) fn check(
     partition: usize,
     records: &Records,
     transactions: &TxnInvariants,
+    frozen: Option<Permit>,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) -> bool {
@@ -46,6 +47,8 @@ pub(crate) fn check(
         let is_missed = committed && ack.offset.is_some_and(|offset| records.is_missed_after_loss(offset, blind));
         let permit = permit.or_else(|| views.preconditions.loss(partition).filter(|_| is_missed));
         let permit = permit.or_else(|| transactions.excuse(id, views).filter(|_| committed));
+        // A new leader starts from an older high watermark, which hides the committed records above it.
+        let permit = if committed && !below_end { permit.or(frozen) } else { permit };
         check_log.record_violation(Invariant::Unseen, permit, views.at, ack.by, || {
             let name = views.roster.name(partition);
             let what = format!(

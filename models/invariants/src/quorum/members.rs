@@ -4,19 +4,16 @@
 
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::BrokerId;
-use faultline_types::kafka::kraft::voters::{Replica, VoterChange, VoterChangeEnd, Voters};
+use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd, Voters};
 
 /// Membership of the metadata quorum.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Members {
     /// The last committed voter set; `None` in a static quorum.
     voters: Option<Voters>,
-    /// The voter set of a change that was written but may never commit. The change takes effect on every node that has
-    /// read it.
-    pending: Option<Voters>,
-    /// The voters whose removal has failed since the last leader took over. A leader may have written one of the
-    /// removals before it died.
-    failed_removals: Vec<Replica>,
+    /// The changes without a known outcome since the last leader took over, each with its end. A leader may have
+    /// written any one of them, and it takes effect on every node that has read it.
+    undecided: Vec<(VoterChange, VoterChangeEnd)>,
     /// Voters that have lost their disks.
     replaced: ChunkedSet<BrokerId>,
 }
@@ -32,10 +29,19 @@ impl Members {
         self.voters.as_ref().is_none_or(|voters| voters.of(node).is_some())
     }
 
-    /// Returns whether the controller `node` votes once a change that has not committed takes effect.
-    pub(super) fn is_pending_voter(&self, node: BrokerId) -> bool {
-        let is_member = self.pending.as_ref().map_or_else(|| self.is_voter(node), |voters| voters.of(node).is_some());
-        is_member && self.failed_removals.iter().all(|removed| removed.node != node)
+    /// Iterates over the voter sets that may be in effect without having committed.
+    pub(super) fn pending(&self) -> impl Iterator<Item = Voters> {
+        self.undecided.iter().filter_map(|(change, _)| self.after(*change))
+    }
+
+    fn after(&self, change: VoterChange) -> Option<Voters> {
+        let voters = self.voters.as_ref()?;
+        match change {
+            VoterChange::Add(replica) if voters.of(replica.node).is_none() => Some(voters.with(replica)),
+            // The tool takes the directory id from the quorum. The last voter cannot be removed.
+            VoterChange::Remove(replica) if voters.len() > 1 => Some(voters.without(voters.of(replica.node)?)),
+            _ => None,
+        }
     }
 
     /// Returns whether a voter of a dynamic quorum has lost its disk, and with it its vote.
@@ -52,24 +58,17 @@ impl Members {
 
     /// Handles the end of an operator's voter change.
     pub(super) fn on_change(&mut self, change: VoterChange, end: VoterChangeEnd) {
-        if let (VoterChange::Remove(replica), VoterChangeEnd::NoLeader) = (change, end)
-            && !self.failed_removals.contains(&replica)
+        if matches!(end, VoterChangeEnd::NotCommitted | VoterChangeEnd::LeaderGone | VoterChangeEnd::NoLeader)
+            && !self.undecided.contains(&(change, end))
         {
-            self.failed_removals.push(replica);
-        }
-        if matches!(end, VoterChangeEnd::NotCommitted | VoterChangeEnd::LeaderGone) {
-            self.pending = self.voters.as_ref().map(|voters| match change {
-                VoterChange::Add(replica) => voters.with(replica),
-                VoterChange::Remove(replica) => voters.without(replica),
-            });
+            self.undecided.push((change, end));
         }
     }
 
     /// Handles a leader's first commit in its epoch. That commits all earlier records, so a pending voter change that
     /// is not among them will never commit.
     pub(super) fn on_epoch(&mut self) {
-        self.pending = None;
-        self.failed_removals.clear();
+        self.undecided.clear();
     }
 
     /// Records that a controller lost its disk.
@@ -84,11 +83,9 @@ impl Members {
             let left = voters.iter().filter(|voter| !self.replaced.contains(&voter.node)).count();
             left <= voters.len() / 2
         };
-        let removes_one_of_two = self.pending.as_ref().is_some_and(|pending| pending.len() == 1);
-        let lost_by_removal = self
-            .voters
-            .as_ref()
-            .is_some_and(|voters| self.failed_removals.iter().any(|removed| has_too_few(&voters.without(*removed))));
-        removes_one_of_two || lost_by_removal || self.voters.iter().chain(&self.pending).any(has_too_few)
+        let removes_one_of_two = self.undecided.iter().any(|(change, end)| {
+            *end != VoterChangeEnd::NoLeader && self.after(*change).is_some_and(|voters| voters.len() == 1)
+        });
+        removes_one_of_two || self.voters.iter().any(has_too_few) || self.pending().any(|voters| has_too_few(&voters))
     }
 }

@@ -6,7 +6,7 @@ mod members;
 
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::kraft::records::Record;
-use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
+use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd, Voters};
 use faultline_types::observation::{Observation, QuorumRole};
 
 use self::committed::Committed;
@@ -64,9 +64,9 @@ impl QuorumInvariants {
         self.members.is_voter(node)
     }
 
-    /// Returns whether the controller `node` votes once a change that has not committed takes effect.
-    pub(super) fn is_pending_voter(&self, node: BrokerId) -> bool {
-        self.members.is_pending_voter(node)
+    /// Iterates over the voter sets that may be in effect without having committed.
+    pub(super) fn pending_voters(&self) -> impl Iterator<Item = Voters> {
+        self.members.pending()
     }
 
     /// Returns whether a voter of a dynamic quorum has lost its disk, and with it its vote.

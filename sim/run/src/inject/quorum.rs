@@ -75,8 +75,11 @@ impl Injector {
             };
             let change = || own(sim).map(listed).map(change).map(KraftTimer::ChangeVoters);
             let command = if upgrades { Some(KraftTimer::UpgradeVersion) } else { change() };
-            if let (Some(leader), Some(command)) = (leader, command) {
-                let asked = Some((leader, sim.incarnation(leader)));
+            let asked = leader.map(|leader| (leader, sim.incarnation(leader)));
+            self.voter_requests.insert(index, VoterRequest { controller, since, leader: None });
+            // A leader keeps only its last outcome, so the operator waits for it before sending another request.
+            let is_busy = self.voter_requests.values().any(|other| other.leader == asked);
+            if let (Some(leader), Some(command), false) = (leader, command, is_busy) {
                 self.voter_requests.insert(index, VoterRequest { controller, since, leader: asked });
                 sim.signal(leader, Timer::Kafka(KafkaTimer::Kraft(command)));
             }

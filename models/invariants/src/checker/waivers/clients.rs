@@ -32,6 +32,11 @@ impl Waivers<'_> {
         }
     }
 
+    /// Returns why a high watermark can never advance, if so. From Kafka 3.7 it needs `min.insync.replicas` (KIP-966).
+    pub(in crate::checker) fn frozen_high_watermark(&self, partition: usize) -> Option<Permit> {
+        if self.views.roster.config.operations.caps_min_isr { self.too_few(partition) } else { None }
+    }
+
     /// Reports the groups whose offsets partition has too few replicas left. They may still read, but have not recovered.
     pub(in crate::checker) fn uncommittable(&self, since: Instant, unmet: &mut Conditions<'_>) {
         let roster = &self.views.roster;
