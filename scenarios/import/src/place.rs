@@ -322,7 +322,10 @@ fn guessed_site(
     let called = zoo.called;
     let text = format!("the files do not say which site each {called} is in; spreading them over the sites in order");
     findings.assume(zoo.servers[index].place(), text);
-    SiteId((index * sites / of.max(1)) as u16)
+    match voter_sites::sites_in_region(host, topology) {
+        Some((_, candidates)) if !candidates.is_empty() => candidates[index % candidates.len()],
+        _ => SiteId((index * sites / of.max(1)) as u16),
+    }
 }
 
 /// Returns the only site whose name occurs in a host's name.

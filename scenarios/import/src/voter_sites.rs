@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use faultline_scenario::topology::{SiteId, Topology};
 
+use super::zones;
+
 /// The site of voters that only break ties. `sim audit` recommends host names with this word.
 pub(super) const WITNESS: &str = "witness";
 
@@ -31,9 +33,37 @@ pub(super) fn read(voters: &[String], topology: &Topology) -> Vec<Option<Named>>
         if own.iter().any(|word| [WITNESS, "tiebreaker", "arbiter"].contains(&word.as_str())) {
             return Some(Named::Tiebreaker(WITNESS.to_owned()));
         }
+        if let Some((region, candidates)) = sites_in_region(voter, topology) {
+            return match candidates[..] {
+                [] => Some(Named::Tiebreaker(region)),
+                [only] => Some(Named::Site(only)),
+                _ => site.filter(|site| candidates.contains(site)).map(Named::Site),
+            };
+        }
         site.map(Named::Site).or_else(|| has_scheme.then(|| other_site(&own, &named)).flatten().map(Named::Tiebreaker))
     };
     voters.iter().zip(&sites).map(read).collect()
+}
+
+/// Returns the cloud region in a voter's domain, with the sites in that region. It is `None` unless the regions of the
+/// voter and of all sites are known.
+pub(super) fn sites_in_region(voter: &str, topology: &Topology) -> Option<(String, Vec<SiteId>)> {
+    let region = zones::region_of_host(voter)?;
+    let mut sites = Vec::new();
+    for site in topology.site_ids() {
+        let name = topology.site_name(site);
+        let mut hosts = topology.hosts.iter().filter(|host| host.site == site);
+        let by_name = zones::region(name).unwrap_or_else(|| name.to_ascii_lowercase());
+        let own = hosts.find_map(|host| zones::region_of_host(&host.name)).unwrap_or(by_name);
+        if !zones::is_region(&own) {
+            return None;
+        }
+        // A rack may leave out the region's number.
+        if region.starts_with(&own) {
+            sites.push(site);
+        }
+    }
+    Some((region, sites))
 }
 
 /// Splits a name into lower-case words. Plain numbers are dropped, since they identify hosts rather than sites.

@@ -51,6 +51,16 @@ pub(super) fn is_region(rack: &str) -> bool {
     matches!(words[..], [area, direction] if (AWS.contains(&area) || GOOGLE.contains(&area)) && without_directions(direction).is_empty())
 }
 
+/// Returns the region in a host's domain, as in `ip-10-0-0-1.eu-west-1.compute.internal`.
+pub(super) fn region_of_host(host: &str) -> Option<String> {
+    let host = host.to_ascii_lowercase();
+    // AWS's oldest region has domains of its own.
+    if host.ends_with(".ec2.internal") || host.ends_with(".compute-1.amazonaws.com") {
+        return Some("us-east-1".to_owned());
+    }
+    host.split('.').skip(1).find(|label| is_region(label) && without_number(label) != *label).map(str::to_owned)
+}
+
 fn without_number(word: &str) -> &str {
     word.trim_end_matches(|c: char| c.is_ascii_digit())
 }

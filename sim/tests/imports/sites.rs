@@ -272,3 +272,12 @@ fn zones_next_to_a_named_zone_are_in_its_region() {
     assert_eq!(topology.sites.len(), 3);
     assert!(topology.links.iter().all(|link| link.netem == topology.links[0].netem), "{:?}", topology.links);
 }
+
+#[test]
+fn a_voter_is_in_the_region_that_its_domain_names() {
+    let connect = "zookeeper.connect=a.eu-west-1.compute.internal,b.us-west-2.compute.internal,c.ec2.internal";
+    let broker = |id: u8, rack: &str| format!("broker.id={id}\nbroker.rack={rack}\n{connect}\n");
+    let import = import(&[("1.properties", &broker(1, "us-east-1a")), ("2.properties", &broker(2, "us-west-2a"))]);
+    let sites = "us-east-1a: broker 1; ZooKeeper server 3 | us-west-2a: broker 2; ZooKeeper server 2 | eu-west-1: ZooKeeper server 1";
+    assert_eq!(import.sites(), sites);
+}
