@@ -2,7 +2,8 @@
 """Measure the time and memory of the check before maintenance, against a mock of a large cluster on loopback.
 
 The mock has 36 brokers in three racks, and topics of 20 partitions with three replicas. One broker lags on every
-tenth topic. Its responses are prepared in advance, so the figures omit the time that real brokers take.
+tenth topic, and a group reads each topic. Most responses are prepared in advance, so the figures omit the time that
+real brokers take.
 """
 
 import argparse
@@ -24,6 +25,9 @@ LAGGING = 2
 TOPIC_PROPERTIES = 35
 METADATA, API_VERSIONS, DESCRIBE_CONFIGS, LOG_DIRS, REASSIGNMENTS, QUORUM = 3, 18, 32, 35, 46, 55
 VERSIONS = {METADATA: 4, API_VERSIONS: 3, DESCRIBE_CONFIGS: 1, LOG_DIRS: 1, REASSIGNMENTS: 0, QUORUM: 1}
+LIST_OFFSETS, OFFSET_FETCH, LIST_GROUPS = 2, 9, 16
+VERSIONS |= {LIST_OFFSETS: 1, OFFSET_FETCH: 2, LIST_GROUPS: 0}
+LAG = 7
 STATIC_SOURCE, DEFAULT_SOURCE = 4, 5
 BROKER_RESOURCE = 4
 # `ru_maxrss` is in bytes on macOS and in KiB elsewhere.
@@ -66,6 +70,7 @@ class Cluster:
 
         topics = []
         logs: dict[int, dict[str, list[bytes]]] = {broker: {} for broker in BROKERS}
+        ends: dict[int, dict[str, list[bytes]]] = {broker: {} for broker in BROKERS}
         for index in range(partitions // PARTITIONS_PER_TOPIC):
             name, described = f"topic-{index}", []
             for number in range(PARTITIONS_PER_TOPIC):
@@ -73,12 +78,17 @@ class Cluster:
                 replicas = [(first + step * (1 + 3 * (index % 4))) % len(BROKERS) + 1 for step in range(3)]
                 isr = [it for it in replicas if it != LAGGING or index % 10]
                 described.append(struct.pack(">hii", 0, number, isr[0]) + ids(replicas) + ids(isr))
+                ends[isr[0]].setdefault(name, []).append(struct.pack(">ihqq", number, 0, -1, LAG))
                 for it in replicas:
                     size = 10**9 if it in isr else 10**8
                     logs[it].setdefault(name, []).append(struct.pack(">iqq?", number, size, 0, 0))
             topics.append(struct.pack(">h", 0) + string(name) + b"\0" + array(described))
         self.topics = array(topics)
         self.logs = {it: array(string(name) + array(own) for name, own in logs[it].items()) for it in BROKERS}
+        self.ends = {it: array(string(name) + array(own) for name, own in ends[it].items()) for it in BROKERS}
+        # Each group has the name of its topic.
+        self.groups = [string(f"topic-{index}") + string("consumer") for index in range(len(topics))]
+        self.committed = array(struct.pack(">iqhh", number, 0, 0, 0) for number in range(PARTITIONS_PER_TOPIC))
 
     def start(self) -> None:
         for broker in BROKERS:
@@ -108,6 +118,12 @@ class Cluster:
             return bytes(4) + array([bytes(2) + string("/data") + self.logs[broker]])
         if key == REASSIGNMENTS:
             return bytes(8) + compact([]) + b"\0"
+        if key == LIST_GROUPS:
+            return bytes(2) + array(self.groups[broker - 1 :: len(BROKERS)])
+        if key == OFFSET_FETCH:
+            return array([body[:-4] + self.committed]) + bytes(2)
+        if key == LIST_OFFSETS:
+            return self.ends[broker]
         now = time.time_ns() // 10**6
         voters = compact([struct.pack(">iqqq", voter, 10, now, now) for voter in VOTERS])
         partition = struct.pack(">ihiiq", 0, 0, VOTERS[0], 1, 10) + voters + compact([])
@@ -143,6 +159,8 @@ def measure(sim: str, partitions: int) -> str:
     line = json.loads(output)
     if (line["verdict"], line["partitions"]) != ("UNSAFE", partitions):
         sys.exit(f"unexpected answer: {line['verdict']} {line['headline']}")
+    if {group["lag"] for group in line["stops"][0]["groups"].values()} != {LAG * PARTITIONS_PER_TOPIC}:
+        sys.exit(f"unexpected lags: {line['groups_error']}")
     return f"{partitions:,} partitions: {seconds:.1f} s, {usage.ru_maxrss * RSS_UNIT / 10**6:.0f} MB"
 
 

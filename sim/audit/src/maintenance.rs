@@ -55,7 +55,7 @@ impl Report {
             |unread: &Unread| Fact::ALL.iter().any(|it| !matches!(it, Fact::Sites | Fact::Acks) && unread.affects(*it));
         let mut unread = census.all_unread(scenario);
         unread.retain(decides);
-        let is_simulated = unread.is_empty() || census.assumes_unread;
+        let is_simulated = unread.is_empty() && source != Source::Topics || census.assumes_unread;
         unread.extend(missing_in(source, &check));
 
         let (mut doubts, mut assumed) = (Vec::new(), Vec::new());
@@ -171,6 +171,7 @@ impl Report {
         let is_in_headline = usize::from(self.verdict() == CANNOT_JUDGE);
         rows.extend([
             ("Also", Vec::from_iter((!others.is_empty()).then(|| format!("Unsafe too: {}.", first_few(&others))))),
+            ("Groups", self.groups(worst, limit)),
             ("Wait", self.remedies(worst)),
             ("Today", stopped.into_iter().chain(already).collect()),
             ("Stall", Vec::from_iter(self.timing.as_ref().map(|timing| stall(timing, worst)))),
@@ -184,6 +185,27 @@ impl Report {
             ("Assumed", self.caveats()),
         ]);
         format!("{}  {}\n{}", self.verdict(), self.headline(), super::text::rows(rows))
+    }
+
+    fn groups(&self, effect: &Effect, limit: usize) -> Vec<String> {
+        if let Some(why) = &self.check.subject.census.groups_error {
+            return vec![format!("Not read: {why}.")];
+        }
+        let mut lines = Vec::new();
+        for (name, group) in effect.groups.iter().take(limit) {
+            let mut needs = Vec::new();
+            if !group.topics.is_empty() {
+                needs.push(format!("reads {}", first_few(&group.topics)));
+            }
+            if group.loses_commits {
+                needs.push("commits to an affected partition".to_owned());
+            }
+            lines.push(format!("{name} {}. It is {} behind.", needs.join(", and "), many(group.lag, "record")));
+        }
+        if effect.groups.len() > limit {
+            lines.push(format!("and {}", many((effect.groups.len() - limit) as u64, "more group")));
+        }
+        lines
     }
 
     fn has_observers(&self) -> bool {
@@ -221,7 +243,7 @@ impl Report {
     }
 
     fn margin(&self, effect: &Effect) -> Vec<String> {
-        if effect.is_unsafe() {
+        if !self.is_safe() {
             return Vec::new();
         }
         let mut lines = vec![match weakest_broker(effect) {
@@ -248,14 +270,14 @@ impl Report {
                 "nodes": effect.down.nodes, "zookeeper_servers": effect.down.servers, "is_safe": !effect.is_unsafe(),
                 "affected": effect.affected, "already": effect.already, "quorum": effect.quorum,
                 "quorum_margin": effect.quorum.margin(), "next_failure": effect.next_failure,
-                "wait_for": effect.awaited, "lacks_replicas": effect.lacks_replicas,
+                "wait_for": effect.awaited, "lacks_replicas": effect.lacks_replicas, "groups": effect.groups,
             })
         };
         json!({
             "type": "maintenance", "verdict": self.verdict(), "headline": self.headline(),
             "partitions": self.partitions(), "stops": Vec::from_iter(self.check.effects.iter().map(stop)),
             "simulation": self.timing.as_ref(), "unread": self.doubts,
-            "caveats": self.caveats(),
+            "caveats": self.caveats(), "groups_error": self.check.subject.census.groups_error,
         })
     }
 }

@@ -64,7 +64,9 @@ pub(super) fn check(
     }
     if output.format == Format::Text && !output.quiet {
         // With --verbose the run follows, and prints the remarks.
-        let remarks = if output.laws || source == Source::Live { &[] } else { &chosen.remarks[..] };
+        // For a listing alone, they would describe invented zones and voters.
+        let remarks =
+            if output.laws || matches!(source, Source::Live | Source::Topics) { &[] } else { &chosen.remarks[..] };
         if output.laws || !remarks.is_empty() {
             writeln!(out)?;
         }

@@ -129,7 +129,8 @@ fn a_listing_is_checked_by_itself_and_next_to_another_cluster() {
         assert_exit(&sim(dir.path(), &Vec::from_iter(words.iter().map(String::as_str).chain(files.split(' ')))), 1)
     };
     assert!(stop("t.txt", "broker1001").starts_with("UNSAFE  Stopping broker 1001 leaves 1 partition offline"));
-    assert!(stop("t.txt", "broker1002").starts_with("CANNOT JUDGE"));
+    let open = stop("t.txt", "broker1002");
+    assert!(open.starts_with("CANNOT JUDGE") && !open.contains("zone") && !open.contains("Margin"), "{open}");
 
     let broker = |id: u16, ensemble: &str| {
         format!(

@@ -201,3 +201,15 @@ fn the_margin_counts_the_observer_that_a_stop_promotes() {
     let lines = parse_lines(&assert_exit(&sim(dir.path(), &words), 0));
     assert_eq!(lines[0]["stops"][0]["next_failure"], json!({"1": {"below_min_isr": 1}, "4": {"below_min_isr": 1}}));
 }
+
+#[test]
+fn a_second_stop_is_safe_once_an_observer_has_replaced_the_first_broker() {
+    let dir = test_dir();
+    let own = constraints([2, 0], [0, 2], "under-min-isr");
+    let configs = format!("min.insync.replicas=2,confluent.placement.constraints={own}");
+    write_cluster(dir.path(), "cp-server", &configs, "Replicas: 1,2,4,5 Isr: 1,2 Offline: Observers: 4,5");
+    for (first, second, status) in [("stop", 11, 1), ("stop", 30, 0), ("kill", 15, 1)] {
+        let (first, second) = (format!("{first} broker1 at 10s"), format!("stop broker2 at {second}s"));
+        assert_exit(&sim(dir.path(), &["run", "--cluster", "conf", "--fault", &first, "--fault", &second]), status);
+    }
+}

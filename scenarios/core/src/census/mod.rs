@@ -53,6 +53,10 @@ pub struct Census {
     pub controller: Option<BrokerId>,
     /// Bytes per second by which each broker's logs grow, if that was measured. Scenario files do not store it.
     pub write_rates: BTreeMap<BrokerId, u64>,
+    /// The lag of each consumer group on each of its topics, in records. Scenario files do not store it.
+    pub groups: BTreeMap<String, BTreeMap<String, u64>>,
+    /// The reason why a live cluster's groups could not be read, if so. Scenario files do not store it.
+    pub groups_error: Option<String>,
     /// The settings that matter only to a migration to KRaft.
     pub migration: MigrationSettings,
     /// The origin of each fact. Scenario files do not store it.

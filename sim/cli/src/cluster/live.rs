@@ -8,12 +8,16 @@ use faultline_scenario::census::{CensusPartition, Fact, Origin, Platform, Unread
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::{NotSimulated, start};
 use faultline_types::id::BrokerId;
+use faultline_types::kafka::start::GroupStart;
+use faultline_types::time::Span;
 
 use super::choose::under_faults_of;
 use super::{Chosen, ClusterArgs, Reassignment, kafka_version};
 use crate::live::{self, LiveArgs};
 use crate::{Failure, input};
 
+/// Longest time that a run spends on building up a real group's lag. The real load is often far above the simulated one.
+const MAX_LAG_TIME: Span = Span::from_secs(120);
 const TRANSACTIONS: &str = "transaction.version";
 const ELIGIBLE_REPLICAS: &str = "eligible.leader.replicas.version";
 
@@ -101,6 +105,7 @@ impl ClusterArgs {
         }
         apply_features(live, &mut import);
         apply_state(live, &mut import);
+        apply_groups(live, &mut import);
         report_missing(live, &mut import);
         report_denied(live, &mut import);
         Ok(import)
@@ -121,6 +126,31 @@ fn apply_state(live: &Description, Import { scenario, censuses, .. }: &mut Impor
     censuses[0].controller = live.controller.map(BrokerId);
     censuses[0].write_rates =
         live.brokers.iter().filter_map(|(id, it)| Some((BrokerId(*id), it.write_rate?))).collect();
+}
+
+/// Records all groups, and gives those that the clients' files name their lag.
+fn apply_groups(live: &Description, Import { scenario, censuses, remarks, .. }: &mut Import) {
+    censuses[0].groups.clone_from(&live.groups);
+    censuses[0].groups_error.clone_from(&live.groups_error);
+    if let Some(why) = &live.groups_error {
+        remarks.push(Remark::notice(format!("warning: the groups' offsets were not read: {why}")));
+    }
+
+    let mut state = start::clear(scenario).unwrap_or_default();
+    for name in scenario.workload.groups().iter().map(ToString::to_string) {
+        let Some(lags) = live.groups.get(&name) else { continue };
+        let real = lags.values().copied().fold(0, u64::saturating_add);
+        let mut lag = real;
+        while start::group_pause(scenario, &name, lag) > MAX_LAG_TIME {
+            lag /= 2;
+        }
+        if lag < real {
+            let text = format!("group {name} starts {lag} records behind instead of {real}, to keep the warm-up short");
+            remarks.push(Remark::assumed(text));
+        }
+        state.groups.insert(name, GroupStart { lag, is_stopped: false });
+    }
+    start::set(scenario, state);
 }
 
 /// Makes the facts unread that the credentials may not read.
@@ -267,4 +297,16 @@ fn a_missing_permission_or_a_stopped_voter_reaches_the_import() {
     for fact in [Fact::MinIsr, Fact::Placement] {
         assert!(matches!(censuses[0].origin(fact, &scenario), Origin::Unread(_)), "{fact:?}");
     }
+}
+
+#[test]
+fn a_simulated_group_starts_with_its_real_lag_up_to_a_limit() {
+    let lag_and_remarks = |real: u64| {
+        let mut import = input::with_census("three-zones").unwrap();
+        let groups = [("orders".to_owned(), [("a".to_owned(), real - 1), ("b".to_owned(), 1)].into())].into();
+        apply_groups(&Description { groups, ..Description::default() }, &mut import);
+        (start::of(&import.scenario).unwrap().groups["orders"].lag, import.remarks.len())
+    };
+    assert_eq!(lag_and_remarks(600), (600, 0));
+    assert!(matches!(lag_and_remarks(u64::MAX), (600..1_000_000, 1)));
 }

@@ -1,5 +1,6 @@
 //! Reads a live cluster's brokers, controllers, settings, topics and current state. Every request is read-only.
 
+mod groups;
 mod logs;
 mod quorum;
 mod topics;
@@ -67,7 +68,14 @@ pub struct Description {
     pub uses_zookeeper: bool,
     /// The permissions on the cluster that the credentials lack.
     pub denied: BTreeSet<Permission>,
+    /// The consumer groups, by name.
+    pub groups: BTreeMap<String, Lags>,
+    /// The reason why the groups could not be read, if so.
+    pub groups_error: Option<String>,
 }
+
+/// The records between a group's committed offsets and the ends of the logs, by topic.
+pub type Lags = BTreeMap<String, u64>;
 
 /// A permission without which a part of the description is missing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -189,6 +197,12 @@ async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description
             all.controller = Some(metadata.controller_id.0);
         }
     }
+
+    // No verdict depends on the groups, so a coordinator that is loading must not prevent one.
+    match within(REQUEST_TIMEOUT, groups::read(dialer, &all)).await {
+        Ok(groups) => all.groups = groups,
+        Err(error) => all.groups_error = Some(error.to_string()),
+    }
     Ok(all)
 }
 
@@ -201,14 +215,14 @@ async fn configs_and_logs(id: i32, mut broker: Connection) -> Result<(Option<Vec
 async fn ask_brokers<T: 'static>(
     dialer: &Dialer,
     cluster: &Description,
-    ask: impl AsyncFn(i32, Connection) -> Result<T, Error> + Copy + 'static,
+    ask: impl AsyncFn(i32, Connection) -> Result<T, Error> + Clone + 'static,
 ) -> Result<BTreeMap<i32, T>, Error> {
     let mut waiting = cluster.brokers.iter();
     let mut tasks = JoinSet::new();
     let mut results = BTreeMap::new();
     loop {
         for (&id, broker) in waiting.by_ref().take(PARALLEL_BROKERS - tasks.len()) {
-            let (dialer, listener) = (dialer.clone(), endpoint(&broker.host, broker.port));
+            let (dialer, ask, listener) = (dialer.clone(), ask.clone(), endpoint(&broker.host, broker.port));
             tasks.spawn_local(async move {
                 let result = within(REQUEST_TIMEOUT, async { ask(id, dialer.connect(&listener).await?).await }).await;
                 (id, result.map_err(|error| error.about(format_args!("broker {id} at {listener}"))))

@@ -3,10 +3,11 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_scenario::census::{CensusPartition, CensusTopic};
+use faultline_scenario::census::{Census, CensusPartition, CensusTopic};
 use faultline_scenario::{placement, start};
-use faultline_types::id::BrokerId;
+use faultline_types::id::{BrokerId, Group};
 use faultline_types::kafka::constraints::Constraints;
+use faultline_types::kafka::group::offsets_partition;
 use serde::Serialize;
 
 use super::Down;
@@ -61,6 +62,17 @@ pub struct Awaited {
     pub lag: u64,
 }
 
+/// A consumer group that depends on affected partitions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct AffectedGroup {
+    /// Its lag today, in records.
+    pub lag: u64,
+    /// Whether its partition of `__consumer_offsets` is affected.
+    pub loses_commits: bool,
+    /// The affected topics for which it has committed offsets.
+    pub topics: Vec<String>,
+}
+
 /// The effect of stopping some servers together.
 #[derive(Clone, Debug, Default)]
 pub struct Effect {
@@ -82,6 +94,8 @@ pub struct Effect {
     pub awaited: BTreeMap<BrokerId, Awaited>,
     /// The affected partitions that would be so even with all replicas in sync.
     pub lacks_replicas: Partitions,
+    /// The groups that depend on the affected partitions, by name.
+    pub groups: BTreeMap<String, AffectedGroup>,
 }
 
 impl Effect {
@@ -89,6 +103,7 @@ impl Effect {
     pub(super) fn of(today: &Subject, then: &Subject, down: Down) -> Self {
         let (running_today, running) = (running_brokers(today), running_brokers(then));
         let left = &running - &down.nodes;
+        let stages = Vec::from_iter(down.earlier.iter().map(|nodes| &running - nodes));
         let mut effect = Self { quorum: quorum(then, &down), down, ..Self::default() };
         if let Some(state) = start::of(&then.scenario) {
             effect.stopped_already = effect.down.nodes.intersection(&state.stopped).copied().collect();
@@ -105,6 +120,7 @@ impl Effect {
                 effect.add_unplaced(then, topic, &rules, &running);
             }
             for (number, partition) in topic.placement.iter().enumerate() {
+                let partition = &*rules.after_promotions(partition, &stages);
                 let has_leader = can_elect || partition.current_leader().is_some_and(|id| left.contains(&id));
                 let condition =
                     if has_leader { rules.condition(partition, &|id| left.contains(&id)) } else { Condition::Offline };
@@ -127,7 +143,23 @@ impl Effect {
         for (id, bytes) in then.census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|it| &it.lag) {
             effect.awaited.entry(*id).and_modify(|awaited| awaited.lag = awaited.lag.saturating_add(*bytes));
         }
+        effect.add_groups(&then.census);
         effect
+    }
+
+    fn add_groups(&mut self, census: &Census) {
+        const OFFSETS: &str = "__consumer_offsets";
+        let count = census.topics.iter().find(|topic| topic.name == OFFSETS).map_or(1, |topic| topic.partitions.max(1));
+        for (name, lags) in &census.groups {
+            let own = usize::from(offsets_partition(&Group(name.as_str().into()), count).partition);
+            let loses_commits = self.affected.values().filter_map(|all| all.get(OFFSETS)).any(|all| all.contains(&own));
+            let is_affected = |topic: &&String| self.affected.values().any(|all| all.contains_key(*topic));
+            let topics = Vec::from_iter(lags.keys().filter(is_affected).cloned());
+            if loses_commits || !topics.is_empty() {
+                let lag = lags.values().copied().fold(0, u64::saturating_add);
+                self.groups.insert(name.clone(), AffectedGroup { lag, loses_commits, topics });
+            }
+        }
     }
 
     /// Returns whether partitions or the quorum are affected.
@@ -148,7 +180,7 @@ impl Effect {
     }
 
     fn add_next_failures(&mut self, partition: &CensusPartition, rules: &Rules, left: &BTreeSet<BrokerId>) {
-        let partition = &rules.after_promotions(partition, left);
+        let partition = &rules.after_promotions(partition, std::slice::from_ref(left));
         for failed in partition.isr().chain(partition.ready_observers()).filter(|id| left.contains(id)) {
             let condition = rules.condition(partition, &|id| id != failed && left.contains(&id));
             if condition != Condition::Available {
@@ -245,24 +277,27 @@ impl Rules {
         if self.is_capped { configured.min(replicas) } else { configured }
     }
 
-    /// Returns a partition with the observers in its ISR that its leader promotes while only the `running` brokers are up.
+    /// Returns a partition with the observers in its ISR that its leader promotes in some stages, each of which is
+    /// a set of running brokers.
     fn after_promotions<'a>(
         &self,
         partition: &'a CensusPartition,
-        running: &BTreeSet<BrokerId>,
+        stages: &[BTreeSet<BrokerId>],
     ) -> Cow<'a, CensusPartition> {
-        let Some(constraints) = &self.constraints else { return Cow::Borrowed(partition) };
-        let mut members = partition.isr().filter(|id| running.contains(id));
-        let count = members.clone().count();
-        let leader = partition.current_leader().filter(|id| running.contains(id)).or_else(|| members.next());
-        let leader_is_observer = leader.is_some_and(|id| partition.by_kind().1.contains(&id));
-        let target = constraints.isr_target(self.min_isr(leader, partition.replicas.len()), leader_is_observer);
+        let mut partition = Cow::Borrowed(partition);
+        let Some(constraints) = &self.constraints else { return partition };
+        for running in stages {
+            let members = Vec::from_iter(partition.isr().filter(|id| running.contains(id)));
+            let leader = partition.current_leader().filter(|id| running.contains(id)).or(members.first().copied());
+            let Some(leader) = leader else { break };
+            let min_isr = self.min_isr(Some(leader), partition.replicas.len());
+            let target = constraints.isr_target(min_isr, partition.by_kind().1.contains(&leader));
 
-        let mut promoted = partition.clone();
-        promoted
-            .joined
-            .extend(partition.ready_observers().filter(|id| running.contains(id)).take(target.saturating_sub(count)));
-        Cow::Owned(promoted)
+            let ready = partition.ready_observers().filter(|id| running.contains(id));
+            let promoted = Vec::from_iter(ready.take(target.saturating_sub(members.len())));
+            partition.to_mut().joined.extend(promoted);
+        }
+        partition
     }
 
     /// Returns the condition in which a partition settles while only the brokers for which `runs` is true are up.

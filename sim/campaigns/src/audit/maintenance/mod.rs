@@ -27,6 +27,8 @@ pub struct Down {
     pub servers: BTreeSet<Sid>,
     /// Whether any of them gets no controlled shutdown.
     pub is_abrupt: bool,
+    /// The growing subsets of `nodes` that were down for long enough that observers took their place.
+    pub earlier: Vec<BTreeSet<BrokerId>>,
 }
 
 /// The result of the check.

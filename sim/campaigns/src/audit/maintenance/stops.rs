@@ -72,6 +72,24 @@ pub(super) fn downtime(planned: &Planned, scenario: &Scenario) -> Span {
     Span::from_ns(stopped.as_ns().saturating_add(scenario.broker_restart_time().1.as_ns()))
 }
 
+/// Returns the time after which the ISRs have dropped some servers, and observers have replaced them.
+fn promotion_time(scenario: &Scenario, down: &Down) -> Span {
+    /// Allowance for a controlled shutdown or an election, and for the observers' next fetches.
+    const HANDOVER: Span = Span::from_secs(10);
+    let kafka = &scenario.cluster.kafka;
+    if !down.is_abrupt && kafka.brokers.iter().all(|broker| broker.config.controlled_shutdown_enable) {
+        return HANDOVER;
+    }
+    // A leader looks for lagging followers twice in `replica.lag.time.max.ms`.
+    let configs = kafka.brokers.iter().map(|broker| &broker.config);
+    let detection = configs.map(|config| {
+        let session =
+            kafka.kraft_quorum().map_or(config.zookeeper_session_timeout_ms, |quorum| quorum.config.session_timeout_ms);
+        Span::from_ms(session.max(config.replica_lag_time_max_ms * 3 / 2).into())
+    });
+    detection.fold(Span::ZERO, Span::max) + HANDOVER
+}
+
 /// Calls `check` with the servers that are down at each such moment.
 ///
 /// # Errors
@@ -83,15 +101,22 @@ pub(super) fn visit(
     check: &mut dyn FnMut(&Subject, Down),
 ) -> Result<(), String> {
     let deployment = scenario.deployment();
-    let faults =
+    let mut faults =
         Vec::from_iter(scenario.faults.iter().filter_map(|it| Some((it, stopped_by(it, &deployment, controller)?))));
+    faults.sort_by_key(|(planned, _)| planned.at);
     let mut groups: Vec<Down> = Vec::new();
     for (begins, _) in &faults {
         let mut down = Down::default();
-        for (_, own) in
-            faults.iter().filter(|(it, _)| it.at <= begins.at && begins.at - it.at <= downtime(it, scenario))
-        {
+        let mut previous = None;
+        for (planned, own) in &faults {
+            if planned.at > begins.at || begins.at - planned.at > downtime(planned, scenario) {
+                continue;
+            }
+            if previous.is_some_and(|at| planned.at - at >= promotion_time(scenario, &down)) {
+                down.earlier.push(down.nodes.clone());
+            }
             down.extend(own);
+            previous = Some(planned.at);
         }
         if !groups.contains(&down) {
             groups.push(down);
@@ -105,6 +130,9 @@ pub(super) fn visit(
     let mut check_with_faults = |then: &Subject, own: Down| {
         for mut down in if groups.is_empty() { vec![Down::default()] } else { groups.clone() } {
             down.extend(&own);
+            if !own.nodes.is_empty() {
+                down.earlier.clear();
+            }
             check(then, down);
         }
     };

@@ -14,7 +14,6 @@ use faultline_scenario::{Scenario, placement, start};
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::constraints::Constraints;
 use faultline_types::kafka::dynamic_config::MIN_ISR;
-use faultline_types::kafka::start::StartState;
 
 pub use self::light::{light_load, with_fewer_brokers};
 use super::Goal;
@@ -153,8 +152,10 @@ impl Sample {
         }
         let mut origins = Vec::new();
         let mut topics = Vec::new();
-        let mut state =
-            StartState { partitions: BTreeMap::new(), ..start::clear(&mut self.scenario).unwrap_or_default() };
+        let mut state = start::clear(&mut self.scenario).unwrap_or_default();
+        state.partitions.clear();
+        // A group's lag would count as the delay of every failure, and a stopped group would hide that delay.
+        state.groups.clear();
         for ((origin, (factor, observers), apart), members) in groups {
             let members = if numbering == Numbering::Alternating { alternating(members, analysis) } else { members };
             let real = &subject.census.topics[origin];
