@@ -193,7 +193,8 @@ pub(super) fn commit_offsets(codec: &mut Codec, header: &Header, request: TxnOff
         topics.push((topic.name, refused));
     }
     let instance = request.group_instance_id.as_deref();
-    let membership = membership(codec, &request.group_id, &request.member_id, request.generation_id, instance);
+    let membership =
+        membership(codec, &request.group_id, &request.member_id, request.generation_id_or_member_epoch, instance);
     let commit = producer(request.producer_id, request.producer_epoch)
         .and_then(|producer| COMMIT_OFFSETS.sender(header.version, &request.transactional_id, producer))
         .and_then(|sender| {

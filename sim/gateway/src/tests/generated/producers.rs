@@ -134,7 +134,7 @@ impl World {
         }
         let mut request = producer.commit_offset(self.offset());
         if self.random.chance(1, 3) {
-            (request.member_id, request.generation_id) = (member.id.clone(), member.generation);
+            (request.member_id, request.generation_id_or_member_epoch) = (member.id.clone(), member.generation);
         }
         call(coordinators[0], if writer.is_v2 { 5 } else { 3 }, &request, move |client, response| {
             let error = response.topics[0].partitions[0].error_code;
