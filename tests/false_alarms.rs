@@ -276,6 +276,7 @@ fn a_lost_disk_or_host_allows_what_follows_from_it() {
         (include_str!("data/false-alarms/overlapping-voter-changes.yaml"), 1_704, "L-ONE-CONTROLLER"),
         (include_str!("data/false-alarms/two-failed-removals.yaml"), 4_352, "R-ONE-ACTING-LEADER"),
         (include_str!("data/false-alarms/frozen-high-watermark.yaml"), 1_074, "J-UNSEEN"),
+        (include_str!("data/false-alarms/deposed-without-quorum.yaml"), 3_209, "J-UNSEEN"),
         (include_str!("data/false-alarms/stale-end-offset.yaml"), 202_253, "L-PRODUCE"),
         (include_str!("data/false-alarms/acknowledged-without-successor.yaml"), 203_108, "R-NO-GLOBAL-LOSS"),
         (include_str!("data/false-alarms/forgotten-leader.yaml"), 100_302, "R-ONE-ACTING-LEADER"),
@@ -329,4 +330,10 @@ fn a_sync_after_an_unstored_copy_claims_no_change_that_it_has_yet_to_write() {
     assert!(
         all.iter().any(|seen| format!("{:?}", seen.what).contains("the copy of the metadata from ZooKeeper failed"))
     );
+}
+
+#[test]
+fn producers_get_time_to_discover_the_rest_of_a_half_created_topic() {
+    let finished = passing(include_str!("data/false-alarms/half-created-topic.yaml"), 16, 135);
+    assert!(finished.outcome.ended - finished.start > Span::from_secs(300), "the metadata did not have to expire");
 }

@@ -508,6 +508,8 @@ impl InvariantChecker {
             Observation::FaultBegin { fault, name, scope, .. } => {
                 self.service.on_fault(at);
                 self.deadline.fault_begins(at);
+                // The topics may still be in the making, so that a client's first metadata lacks some partitions.
+                self.operations.has_changed_topics |= !self.produce.has_begun();
                 if &**name == "reconfigure" {
                     self.on_split_off(*fault, &scope.processes);
                 }

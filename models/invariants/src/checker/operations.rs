@@ -33,7 +33,7 @@ pub(super) struct Operations {
     /// The partitions whose replicas a throttle may keep from catching up in the recovery phase.
     pub(super) starved: ChunkedSet<usize>,
     /// Whether clients have to notice that partitions were added or deleted.
-    has_changed_topics: bool,
+    pub(super) has_changed_topics: bool,
     /// Whether the final read has begun.
     pub(super) is_final_read: bool,
     /// Time of the first change that was applied during the final read.

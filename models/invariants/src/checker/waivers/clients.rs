@@ -32,9 +32,18 @@ impl Waivers<'_> {
         }
     }
 
-    /// Returns why a high watermark can never advance, if so. From Kafka 3.7 it needs `min.insync.replicas` (KIP-966).
+    /// Returns why the high watermark that consumers see may never advance, if so. From Kafka 3.7 it needs
+    /// `min.insync.replicas` (KIP-966). Without a controller, no ISR shrinks and no deposed leader learns of it.
     pub(in crate::checker) fn frozen_high_watermark(&self, partition: usize) -> Option<Permit> {
-        if self.views.roster.config.operations.caps_min_isr { self.too_few(partition) } else { None }
+        if self.checker.quorum.is_lost() {
+            Some(Permit::VotersLost)
+        } else if self.checker.permanent.as_ref().is_some_and(|permanent| !permanent.has_quorum) {
+            Some(Permit::NoSurvivingQuorum)
+        } else if self.views.roster.config.operations.caps_min_isr {
+            self.too_few(partition)
+        } else {
+            None
+        }
     }
 
     /// Reports the groups whose offsets partition has too few replicas left. They may still read, but have not recovered.
