@@ -54,6 +54,7 @@ pub const SCENARIOS: &[(&str, &str)] = library![in "":
     "zookeeper-to-kraft",
     "observers-in-two-sites",
     "stop-with-a-replica-behind",
+    "one-broker",
 ];
 
 /// Name and YAML text of each scenario that reproduces a known bug.

@@ -11,13 +11,14 @@ mod faults;
 #[cfg(feature = "server")]
 pub mod net;
 #[cfg(feature = "server")]
-mod recovery;
+pub mod recovery;
 #[cfg(feature = "server")]
 mod rejections;
 #[cfg(feature = "server")]
 pub mod security;
 #[cfg(feature = "server")]
 pub mod session;
+#[cfg(feature = "server")]
 pub mod tap;
 #[cfg(test)]
 mod tests;

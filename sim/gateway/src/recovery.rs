@@ -19,10 +19,11 @@ const STEP: Span = Span::from_ms(250);
 
 /// The reason why a cluster has not recovered.
 #[derive(Debug)]
-pub(crate) struct Unrecovered {
-    pub(crate) why: String,
+pub struct Unrecovered {
+    /// A clause without a final full stop.
+    pub why: String,
     /// The time after which another check is worthwhile.
-    pub(crate) retry_in: Span,
+    pub retry_in: Span,
 }
 
 /// The replication state of all clusters.

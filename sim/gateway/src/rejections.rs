@@ -7,17 +7,17 @@ use crate::timeline::printable;
 /// Maximum number of distinct pairs of client and reason. Both can contain text that a client chose.
 const MAX_REJECTIONS: usize = 50;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Rejections(Vec<Rejection>);
 
 impl Rejections {
-    pub(crate) fn add(&mut self, client: &str, reason: &str) {
+    pub(crate) fn add(&mut self, client: &str, reason: &str, connections: u64) {
         let reason = printable(reason);
         let is_listed = self.0.len() < MAX_REJECTIONS || self.find(client, &reason).is_some();
         let (client, reason) = if is_listed { (client, &*reason) } else { ("other clients", "see the live timeline") };
         match self.find(client, reason) {
-            Some(known) => known.connections += 1,
-            None => self.0.push(Rejection { client: client.to_owned(), reason: reason.to_owned(), connections: 1 }),
+            Some(known) => known.connections += connections,
+            None => self.0.push(Rejection { client: client.to_owned(), reason: reason.to_owned(), connections }),
         }
     }
 
@@ -25,7 +25,7 @@ impl Rejections {
         self.0.iter_mut().find(|it| it.client == client && it.reason == reason)
     }
 
-    pub(crate) fn all(&self) -> &[Rejection] {
-        &self.0
+    pub(crate) fn into_all(self) -> Vec<Rejection> {
+        self.0
     }
 }

@@ -6,6 +6,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::kafka::protocol::{Request, Response};
 use faultline_types::observation::{Family, Observed};
 
+use crate::codec::Payload;
 use crate::session::Session;
 
 /// Acts on a session between its events.
@@ -22,6 +23,8 @@ pub trait Driver {
 pub enum Tapped {
     /// A `request` on a `socket` was sent to a `broker`.
     Request { socket: Socket, broker: BrokerId, request: Request },
+    /// The next request on a `socket` has this `payload`.
+    Payload { socket: Socket, payload: Payload },
     /// The oldest unanswered request on a `socket` got its `response`.
     Response { socket: Socket, response: Response },
     /// A connection has ended.

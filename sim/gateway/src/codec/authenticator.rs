@@ -15,6 +15,7 @@ use super::{BadFrame, Call, Caller, Codec, Header, protocol_error};
 use crate::security::Security;
 use crate::security::sasl::{Exchange, Step};
 
+const REPEATED_NONCE: &str = "it repeats its SCRAM nonce, as librdkafka does before 2.6.1; upgrade it, or use PLAIN";
 /// `sasl.server.max.receive.size`.
 const MAX_TOKEN: usize = 512 << 10;
 /// It names no user, because a client that swaps two settings sends its password as the name.
@@ -125,11 +126,18 @@ impl Authenticator {
         let (state, reply) = match step {
             Step::Challenge(exchange, reply) => (next(exchange), Some(reply)),
             Step::Accepted(reply) => (State::Complete, Some(reply)),
+            Step::Denied if repeats_nonce(token) => (State::Failed(REPEATED_NONCE.to_owned()), None),
             Step::Denied => (State::Failed(DENIED.to_owned()), None),
         };
         self.state = state;
         reply
     }
+}
+
+/// Returns whether a client's final SCRAM message has its nonce of 32 characters twice.
+fn repeats_nonce(token: &[u8]) -> bool {
+    let nonces = token.strip_prefix(b"c=biws,r=").and_then(|rest| rest.get(..64));
+    nonces.is_some_and(|nonces| nonces[..32] == nonces[32..])
 }
 
 fn parse<R: Decodable>(codec: &Codec, caller: Caller, mut frame: Bytes) -> Result<(Header, R), BadFrame> {
@@ -141,14 +149,10 @@ fn parse<R: Decodable>(codec: &Codec, caller: Caller, mut frame: Bytes) -> Resul
     let client_id = Codec::client_id(&frame)?;
     let header = RequestHeader::decode(&mut frame, api.key.request_header_version(version)).map_err(protocol_error)?;
     let request = R::decode(&mut frame, version).map_err(protocol_error)?;
-    Ok((Header { caller, client_id, version, correlation: header.correlation_id }, request))
+    Ok((Header { caller, client_id, key: api.key, version, correlation: header.correlation_id }, request))
 }
 
 fn raw_token(token: Vec<u8>) -> Call {
     let frame = [&(token.len() as u32).to_be_bytes()[..], &token].concat();
-    Call {
-        requests: vec![Request::ApiVersions],
-        respond: Some(Box::new(|_, _| Ok(frame.into()))),
-        attempts: Vec::new(),
-    }
+    Call::new(vec![Request::ApiVersions], Some(Box::new(|_, _| Ok(frame.into()))))
 }

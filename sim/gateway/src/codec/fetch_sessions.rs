@@ -11,6 +11,7 @@ use kafka_protocol::ResponseError;
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
 use kafka_protocol::messages::{FetchRequest, FetchResponse, TopicName};
 use kafka_protocol::protocol::StrBytes;
+use uuid::Uuid;
 
 /// The default of `max.incremental.fetch.session.cache.slots`. Without a slot, a consumer sends full fetches.
 const SLOTS: usize = 1_000;
@@ -35,7 +36,8 @@ pub(super) struct FetchSessions {
 struct Session {
     next_epoch: i32,
     used: Instant,
-    topics: BTreeMap<String, BTreeMap<i32, Cached>>,
+    /// The partitions, by the name or the id of their topic.
+    topics: BTreeMap<(String, Uuid), BTreeMap<i32, Cached>>,
 }
 
 #[derive(Debug, Default)]
@@ -73,7 +75,7 @@ impl FetchSessions {
             request.topics = session.wanted();
         }
         let partitions: usize = session.topics.values().map(BTreeMap::len).sum();
-        if !(1..=MAX_PARTITIONS).contains(&partitions) || session.topics.keys().any(|name| name.len() > MAX_NAME) {
+        if !(1..=MAX_PARTITIONS).contains(&partitions) || session.topics.keys().any(|(name, _)| name.len() > MAX_NAME) {
             self.sessions.remove(&(broker, id));
             return Ok(0);
         }
@@ -91,9 +93,9 @@ impl FetchSessions {
     pub(super) fn trim(&mut self, broker: BrokerId, response: &mut FetchResponse) {
         let Some(session) = self.sessions.get_mut(&(broker, response.session_id)) else { return };
         response.responses.retain_mut(|topic| {
+            let key = (topic.topic.to_string(), topic.topic_id);
             topic.partitions.retain(|data| {
-                let cached =
-                    session.topics.get_mut(topic.topic.as_str()).and_then(|it| it.get_mut(&data.partition_index));
+                let cached = session.topics.get_mut(&key).and_then(|it| it.get_mut(&data.partition_index));
                 let bounds = (data.high_watermark, data.log_start_offset);
                 cached.is_none_or(|cached| cached.sent.replace(bounds) != Some(bounds))
                     || data.error_code != 0
@@ -115,11 +117,11 @@ impl Session {
         self.next_epoch = self.next_epoch.checked_add(1).unwrap_or(1);
         self.used = now;
         for topic in &request.topics {
-            let cached = self.topics.entry(topic.topic.to_string()).or_default();
+            let cached = self.topics.entry((topic.topic.to_string(), topic.topic_id)).or_default();
             topic.partitions.iter().for_each(|it| cached.entry(it.partition).or_default().wanted = it.clone());
         }
         for forgotten in &request.forgotten_topics_data {
-            if let Some(cached) = self.topics.get_mut(forgotten.topic.as_str()) {
+            if let Some(cached) = self.topics.get_mut(&(forgotten.topic.to_string(), forgotten.topic_id)) {
                 forgotten.partitions.iter().for_each(|index| _ = cached.remove(index));
             }
         }
@@ -127,8 +129,9 @@ impl Session {
     }
 
     fn wanted(&self) -> Vec<FetchTopic> {
-        let topic = |(name, cached): (&String, &BTreeMap<i32, Cached>)| {
+        let topic = |((name, id), cached): (&(String, Uuid), &BTreeMap<i32, Cached>)| {
             FetchTopic::default()
+                .with_topic_id(*id)
                 .with_topic(TopicName(StrBytes::from_string(name.clone())))
                 .with_partitions(cached.values().map(|it| it.wanted.clone()).collect())
         };

@@ -86,12 +86,22 @@ impl<'a> LogBatch<'a> {
     /// Maps the key and the value of each record; null is empty. Returns `None` if the records are malformed, or if
     /// `map` does.
     pub fn map_records<T>(&self, mut map: impl FnMut(&[u8], &[u8]) -> Option<T>) -> Option<Vec<T>> {
+        self.map_fields(|fields| map(fields[0], fields[1]))
+    }
+
+    /// Like [`Self::map_records`], with the key, the value and the value of each header.
+    pub fn map_fields<T>(&self, mut map: impl FnMut(&[&[u8]]) -> Option<T>) -> Option<Vec<T>> {
         let plain = decompress(self.attributes & CODEC_MASK, self.records)?;
         let mut rest = Reader(&plain);
         let next = |_| {
             let mut record = Reader(sized(&mut rest)?);
             let _header = (record.take(1)?, record.signed_varint()?, record.signed_varint()?);
-            map(sized(&mut record)?, sized(&mut record)?)
+            let mut fields = vec![sized(&mut record)?, sized(&mut record)?];
+            for _ in 0..record.signed_varint()? {
+                let _name = sized(&mut record)?;
+                fields.push(sized(&mut record)?);
+            }
+            map(&fields)
         };
         (0..self.count).map(next).collect()
     }

@@ -13,6 +13,7 @@ mod encodings;
 mod errors;
 mod features;
 mod fetch_sessions;
+mod legacy;
 pub mod log;
 pub mod mirrored;
 mod names;
@@ -32,7 +33,7 @@ use std::sync::Arc;
 use bytes::{BufMut, Bytes, BytesMut};
 use faultline_scenario::Scenario;
 use faultline_types::application::{Backlog, Socket};
-use faultline_types::id::{BrokerId, ProcessId, Topic};
+use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::dynamic_config::DynamicConfigs;
 use faultline_types::kafka::protocol::{Request, Response};
@@ -41,6 +42,8 @@ use faultline_types::time::Instant;
 use kafka_protocol::messages::{ApiKey, RequestHeader, ResponseHeader};
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion};
 
+#[cfg(feature = "server")]
+pub(crate) use self::api::admin_code;
 use self::backlogs::Backlogs;
 pub use self::errors::modelled_error;
 use self::fetch_sessions::FetchSessions;
@@ -107,6 +110,34 @@ pub struct Call {
     respond: Option<Respond>,
     /// The batches of a Produce request.
     attempts: Vec<Attempt>,
+    /// The batches that [`Codec::reject_next_batch`] has taken out of it.
+    rejected: Vec<(TopicPartition, Bytes)>,
+    /// The changes of topics that must reach the broker before it responds.
+    pub awaited: Vec<Awaited>,
+}
+
+/// A change for which a broker in ZooKeeper mode delays its response (`DelayedCreatePartitions`, `DelayedDeleteTopics`).
+#[derive(Clone, Copy, Debug)]
+pub struct Awaited {
+    /// The index of its request in the call.
+    pub request: usize,
+    /// The topic.
+    pub topic: Topic,
+    /// The number of partitions that must have a leader; 0 if the topic must be gone.
+    pub partitions: usize,
+    /// The end of the request's timeout.
+    pub deadline: Instant,
+}
+
+/// The records of one partition in a Produce request.
+#[derive(Clone, Debug)]
+pub struct Payload {
+    /// The partition.
+    pub partition: TopicPartition,
+    /// The ids by which the models know the records; `None` if the batch was rejected on purpose.
+    pub values: Option<Arc<[ValueId]>>,
+    /// The batch.
+    pub bytes: Bytes,
 }
 
 impl fmt::Debug for Call {
@@ -116,6 +147,20 @@ impl fmt::Debug for Call {
 }
 
 impl Call {
+    fn new(requests: Vec<Request>, respond: Option<Respond>) -> Self {
+        Self { requests, respond, attempts: Vec::new(), rejected: Vec::new(), awaited: Vec::new() }
+    }
+
+    /// Iterates over the batches of a Produce request.
+    pub fn payloads(&self) -> impl Iterator<Item = Payload> {
+        let sent = self.attempts.iter().map(|attempt| Payload {
+            partition: attempt.partition,
+            values: Some(Arc::clone(&attempt.values)),
+            bytes: attempt.batch.bytes.clone(),
+        });
+        sent.chain(self.rejected.iter().cloned().map(|(partition, bytes)| Payload { partition, values: None, bytes }))
+    }
+
     /// Returns whether the client expects a response.
     pub fn is_answered(&self) -> bool {
         self.respond.is_some()
@@ -127,6 +172,7 @@ impl Call {
 struct Header {
     caller: Caller,
     client_id: String,
+    key: ApiKey,
     version: i16,
     correlation: i32,
 }
@@ -138,8 +184,7 @@ impl Header {
         mut requests: Vec<Request>,
         respond: impl FnOnce(&mut Codec, Vec<Response>) -> R + 'static,
     ) -> Call {
-        let version = self.version;
-        let correlation = self.correlation;
+        let Self { key, version, correlation, .. } = *self;
         let wanted = requests.len();
         requests.extend((wanted == 0).then_some(Request::ApiVersions));
         let respond = move |codec: &mut Codec, mut responses: Vec<Response>| {
@@ -147,13 +192,21 @@ impl Header {
             let mut frame = BytesMut::new();
             frame.put_i32(0);
             let header = ResponseHeader::default().with_correlation_id(correlation);
-            let encoded = header.encode(&mut frame, R::header_version(version));
-            encoded.and_then(|()| respond(codec, responses).encode(&mut frame, version)).map_err(protocol_error)?;
+            let known = version.max(legacy::oldest(key));
+            header.encode(&mut frame, R::header_version(known)).map_err(protocol_error)?;
+            let start = frame.len();
+            respond(codec, responses).encode(&mut frame, known).map_err(protocol_error)?;
+            if version < known
+                && let Some(fields) = legacy::response(key)
+            {
+                let body = legacy::convert(&frame.split_off(start), fields, known, version);
+                frame.extend(body.expect("a response has its layout"));
+            }
             let length = (frame.len() - 4) as i32;
             frame[..4].copy_from_slice(&length.to_be_bytes());
             Ok(frame.freeze())
         };
-        Call { requests, respond: Some(Box::new(respond)), attempts: Vec::new() }
+        Call::new(requests, Some(Box::new(respond)))
     }
 }
 
@@ -188,6 +241,10 @@ pub struct Codec {
     fetch_sessions: FetchSessions,
     retries: Retries,
     backlogs: Backlogs,
+    /// The unanswered batches of topics with `LogAppendTime`, by their first record, each with the time of its append.
+    append_times: BTreeMap<ValueId, Option<Instant>>,
+    /// The topic whose next batch is to be rejected.
+    to_reject: Option<Topic>,
     max_stored: u64,
     notes: Vec<String>,
     /// Virtual time, and the wall clock at that time.
@@ -221,6 +278,8 @@ impl Codec {
             retries: Retries::in_cluster(scenario.cluster_id),
             fetch_sessions: FetchSessions::default(),
             backlogs: Backlogs::new(Instant::ZERO + scenario.phases.warm_up),
+            append_times: BTreeMap::new(),
+            to_reject: None,
             max_stored,
             notes: Vec::new(),
             now: Instant::ZERO,
@@ -262,15 +321,13 @@ impl Codec {
         let mut reader = Reader(&frame);
         let mut start = || Some((reader.short()?, reader.short()?, reader.int()?));
         let (key, version, correlation) = start().ok_or(BadFrame::NoHeader)?;
-        let header = Header { caller, client_id: Self::client_id(&frame)?, version, correlation };
+        let client_id = Self::client_id(&frame)?;
+        let header = |key| Header { caller, client_id, key, version, correlation };
         let api = match self.versions.get(key) {
             Some((api, versions)) if api.key == ApiKey::ApiVersions && version > *versions.end() => {
-                return Ok(api::cluster::unsupported_api_versions(header));
+                return Ok(api::cluster::unsupported_api_versions(header(api.key)));
             }
-            // Kafka 4 also advertises the versions of Produce that it no longer serves.
-            Some((api, versions)) if versions.contains(&version) && (api.key != ApiKey::Produce || version >= 3) => {
-                *api
-            }
+            Some((api, versions)) if versions.contains(&version) && api.is_served(version) => *api,
             _ => {
                 if let Ok(api) = ApiKey::try_from(key) {
                     self.note(format!("version {version} of {api:?}, for which a client's connection was closed"));
@@ -280,6 +337,11 @@ impl Codec {
         };
         api.check(&frame, version)?;
         RequestHeader::decode(&mut frame, api.key.request_header_version(version)).map_err(protocol_error)?;
+        if version < legacy::oldest(api.key) {
+            let body = legacy::convert(&frame, api.fields, version, legacy::oldest(api.key));
+            frame = body.ok_or(BadFrame::Truncated(api.key, version))?.into();
+        }
+        let header = header(api.key);
         tracing::trace!(client = header.client_id, broker = %caller.broker, api = ?api.key, version, "request");
         api::dispatch(self, api.key, &header, frame)
     }
@@ -295,7 +357,20 @@ impl Codec {
 
     /// Drops a call whose connection has closed.
     pub fn abandon(&mut self, call: &Call) {
-        call.attempts.iter().for_each(|attempt| self.retries.on_ended(attempt, true, self.now));
+        for attempt in &call.attempts {
+            self.retries.on_ended(attempt, true, self.now);
+            self.append_times.remove(&attempt.values[0]);
+        }
+    }
+
+    /// Makes the next batch for a topic fail with INVALID_RECORD, which no producer retries by itself.
+    pub fn reject_next_batch(&mut self, topic: Option<Topic>) {
+        self.to_reject = topic;
+    }
+
+    /// Iterates over the groups that have sent a heartbeat or a commit since a time.
+    pub fn groups_active_since(&self, since: Instant) -> impl Iterator<Item = &Group> {
+        self.groups.active.iter().filter(move |(_, at)| **at > since).map(|(group, _)| group)
     }
 
     /// Follows the brokers' logs and configuration.
@@ -308,6 +383,11 @@ impl Codec {
         let broker = self.processes.get(&seen.process).and_then(|id| self.brokers.get_mut(id));
         match (&seen.what, broker) {
             (Observation::ConfigsApplied { configs }, Some((_, dynamic))) => *dynamic = Arc::clone(configs),
+            (Observation::Append { values, .. }, _) => {
+                if let Some(time) = values.first().and_then(|first| self.append_times.get_mut(first)) {
+                    time.get_or_insert(self.wall + seen.at.since(self.now));
+                }
+            }
             (Observation::Reconfigured { config, .. }, Some((file, _))) => *file = Arc::clone(config),
             _ => {}
         }
@@ -362,7 +442,11 @@ impl Codec {
     }
 }
 
-/// Returns the APIs that the gateway advertises for the newest Kafka version, each with its lowest and highest version.
+/// Returns the APIs of the newest Kafka version, each with the lowest and the highest version that is answered.
 pub fn advertised() -> BTreeSet<(i16, i16, i16)> {
-    APIS.iter().map(|api| (api.key as i16, *api.versions.start(), *api.versions.end())).collect()
+    let range = |api: &shape::Api| {
+        let mut served = (legacy::oldest(api.key)..=*api.versions.end()).filter(|version| api.is_served(*version));
+        Some((api.key as i16, served.clone().next()?, served.next_back()?))
+    };
+    APIS.iter().filter_map(range).collect()
 }

@@ -22,6 +22,8 @@ pub(super) struct Topics {
     /// The topics that the scenario's mirrors write, named by `DefaultReplicationPolicy`.
     remote: BTreeMap<Topic, String>,
     numbers: BTreeMap<String, Topic>,
+    /// The incarnation of each topic in the latest Metadata response.
+    pub(super) incarnations: BTreeMap<Topic, TopicId>,
     /// Number of the scenario's topics.
     initial: usize,
 }
@@ -38,7 +40,7 @@ impl Topics {
         let internal = INTERNAL.map(|topic| (topic.name(), topic));
         let copies = remote.iter().map(|(topic, name)| (name.clone(), *topic));
         let numbers = names.iter().cloned().zip((0..).map(Topic)).chain(internal).chain(copies).collect();
-        Self { initial: names.len(), names, remote, numbers }
+        Self { initial: names.len(), names, remote, numbers, incarnations: BTreeMap::new() }
     }
 
     /// Returns whether clients can see a topic. Those that the scenario's mirrors keep for themselves have no payloads.
@@ -48,6 +50,21 @@ impl Topics {
 
     pub(super) fn get(&self, name: &str) -> Option<Topic> {
         self.numbers.get(name).copied()
+    }
+
+    /// Returns the name of a topic in a request, which has either that or an id (KIP-516).
+    pub(super) fn resolve(&self, name: &str, id: Uuid) -> Result<String, ResponseError> {
+        if id.is_nil() {
+            return Ok(name.to_owned());
+        }
+        let (topic, _) = incarnation(id).ok_or(ResponseError::UnknownTopicId)?;
+        let name = self.name(topic);
+        if self.get(&name) == Some(topic) { Ok(name) } else { Err(ResponseError::UnknownTopicId) }
+    }
+
+    /// Returns the id by which clients know a topic.
+    pub(super) fn id(&self, topic: Topic) -> Uuid {
+        uuid(topic, self.incarnations.get(&topic).copied().unwrap_or_default())
     }
 
     /// Returns a partition of a known topic. Whether it exists is for a broker to say.

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use kafka_protocol::messages::ApiKey;
 
-use self::Field::{Array, Bytes, Fixed, In, Optional, Text};
+use self::Field::{Array, Bytes, Filled, Fixed, In, Optional, Since, Text};
 use super::BadFrame;
 use super::reader::Reader;
 
@@ -16,7 +16,7 @@ const MAX_ELEMENTS: usize = 250_000;
 
 /// A field of a request.
 #[derive(Debug)]
-enum Field {
+pub(super) enum Field {
     /// This many bytes.
     Fixed(usize),
     Text,
@@ -28,6 +28,10 @@ enum Field {
     Optional(&'static [Field]),
     /// A field that only these versions have.
     In(RangeInclusive<i16>, &'static Field),
+    /// A field that this version and all later ones have.
+    Since(i16, &'static Field),
+    /// A field that only these versions have, with the bytes that it gets in a conversion from another version.
+    Filled(RangeInclusive<i16>, &'static [u8]),
 }
 
 /// An API that the gateway advertises.
@@ -35,7 +39,7 @@ enum Field {
 pub(super) struct Api {
     pub(super) key: ApiKey,
     pub(super) versions: RangeInclusive<i16>,
-    fields: &'static [Field],
+    pub(super) fields: &'static [Field],
 }
 
 const INTS: Field = Array(&[Fixed(4)]);
@@ -45,65 +49,85 @@ const PARTITIONS: Field = Array(&[Text, INTS]);
 /// Marks an array's element as a structure, although it has only one field.
 const STRUCTURE: Field = Fixed(0);
 /// An ACL, or a filter for ACLs.
-const ACL: &[Field] = &[Fixed(1), Text, Fixed(1), Text, Text, Fixed(2)];
+const ACL: &[Field] = &[Fixed(1), Text, Filled(1..=3, LITERAL), Text, Text, Fixed(2)];
+/// `PatternType.LITERAL`.
+const LITERAL: &[u8] = &[3];
+const UUID: Field = Fixed(16);
 /// A producer id and its epoch.
 const PRODUCER: Field = Fixed(10);
 
-/// Versions go as far as transactions and KIP-848 need; `versions` lowers them for older releases. Metadata needs
-/// version 9: below it, Java and librdkafka ignore leader epochs. Produce is advertised from version 0, as Kafka 4 does,
-/// or librdkafka would not compress. AddPartitionsToTxn is for brokers only from version 4 on.
+/// The versions are those of all releases together; `versions` narrows them to one.
 #[rustfmt::skip]
 pub(super) const APIS: &[Api] = &[
-    Api { key: ApiKey::Produce, versions: 0..=12, fields: &[Text, Fixed(6), Array(&[Text, Array(&[Fixed(4), Bytes])])] },
-    Api { key: ApiKey::Fetch, versions: 4..=11, fields: &[
-        Fixed(17), In(7..=11, &Fixed(8)),
-        Array(&[Text, Array(&[Fixed(16), In(5..=11, &Fixed(8)), In(9..=11, &Fixed(4))])]),
-        In(7..=11, &PARTITIONS), In(11..=11, &Text),
+    Api { key: ApiKey::Produce, versions: 0..=13, fields: &[
+        Text, Fixed(6), Array(&[In(0..=12, &Text), Since(13, &UUID), Array(&[Fixed(4), Bytes])]),
     ] },
-    Api { key: ApiKey::ListOffsets, versions: 1..=9, fields: &[
-        Fixed(4), In(2..=9, &Fixed(1)), Array(&[Text, Array(&[Fixed(12), In(4..=9, &Fixed(4))])]),
+    Api { key: ApiKey::Fetch, versions: 0..=18, fields: &[
+        In(0..=14, &Fixed(4)), Fixed(13), Since(7, &Fixed(8)),
+        Array(&[
+            In(0..=12, &Text), Since(13, &UUID),
+            Array(&[Fixed(16), Since(5, &Fixed(8)), Since(9, &Fixed(4)), Since(12, &Fixed(4))]),
+        ]),
+        In(7..=12, &PARTITIONS), Since(13, &Array(&[UUID, INTS])), Since(11, &Text),
+    ] },
+    Api { key: ApiKey::ListOffsets, versions: 0..=11, fields: &[
+        Fixed(4), Since(2, &Fixed(1)), Array(&[Text, Array(&[Fixed(12), In(0..=0, &Fixed(4)), Since(4, &Fixed(4))])]),
+        Since(10, &Fixed(4)),
     ] },
     Api { key: ApiKey::DeleteRecords, versions: 0..=2, fields: &[Array(&[Text, Array(&[Fixed(12)])]), Fixed(4)] },
-    Api { key: ApiKey::Metadata, versions: 0..=12, fields: &[
-        Array(&[In(10..=12, &Fixed(16)), Text]), In(4..=12, &Fixed(1)), In(8..=10, &Fixed(1)), In(8..=12, &Fixed(1)),
+    Api { key: ApiKey::Metadata, versions: 0..=13, fields: &[
+        Array(&[Since(10, &UUID), Text]), Since(4, &Fixed(1)), In(8..=10, &Fixed(1)), Since(8, &Fixed(1)),
     ] },
-    Api { key: ApiKey::OffsetCommit, versions: 2..=9, fields: &[
-        Text, Fixed(4), Text, In(7..=9, &Text), In(2..=4, &Fixed(8)),
-        Array(&[Text, Array(&[Fixed(12), In(6..=9, &Fixed(4)), Text])]),
+    Api { key: ApiKey::OffsetCommit, versions: 0..=10, fields: &[
+        Text, Fixed(4), Text, Since(7, &Text), Filled(2..=4, &[0xff; 8]),
+        Array(&[In(0..=9, &Text), Since(10, &UUID), Array(&[Fixed(12), In(1..=1, &Fixed(8)), Since(6, &Fixed(4)), Text])]),
     ] },
-    Api { key: ApiKey::OffsetFetch, versions: 1..=9, fields: &[
-        In(1..=7, &Text), In(1..=7, &PARTITIONS),
-        In(8..=9, &Array(&[Text, In(9..=9, &Text), In(9..=9, &Fixed(4)), PARTITIONS])), In(7..=9, &Fixed(1)),
+    Api { key: ApiKey::OffsetFetch, versions: 0..=10, fields: &[
+        In(0..=7, &Text), In(0..=7, &PARTITIONS),
+        Since(8, &Array(&[Text, Since(9, &Text), Since(9, &Fixed(4)), Array(&[In(8..=9, &Text), Since(10, &UUID), INTS])])),
+        Since(7, &Fixed(1)),
     ] },
-    Api { key: ApiKey::FindCoordinator, versions: 0..=2, fields: &[Text, In(1..=2, &Fixed(1))] },
-    Api { key: ApiKey::JoinGroup, versions: 0..=5, fields: &[
-        Text, Fixed(4), In(1..=5, &Fixed(4)), Text, In(5..=5, &Text), Text, Array(&[Text, Bytes]),
+    Api { key: ApiKey::FindCoordinator, versions: 0..=6, fields: &[In(0..=3, &Text), Since(1, &Fixed(1)), Since(4, &NAMES)] },
+    Api { key: ApiKey::JoinGroup, versions: 0..=9, fields: &[
+        Text, Fixed(4), Since(1, &Fixed(4)), Text, Since(5, &Text), Text, Array(&[Text, Bytes]), Since(8, &Text),
     ] },
     Api { key: ApiKey::SaslHandshake, versions: 0..=1, fields: &[Text] },
     Api { key: ApiKey::SaslAuthenticate, versions: 0..=2, fields: &[Bytes] },
-    Api { key: ApiKey::Heartbeat, versions: 0..=3, fields: &[Text, Fixed(4), Text, In(3..=3, &Text)] },
-    Api { key: ApiKey::LeaveGroup, versions: 0..=3, fields: &[Text, In(0..=2, &Text), In(3..=3, &Array(&[Text, Text]))] },
-    Api { key: ApiKey::SyncGroup, versions: 0..=3, fields: &[Text, Fixed(4), Text, In(3..=3, &Text), Array(&[Text, Bytes])] },
+    Api { key: ApiKey::Heartbeat, versions: 0..=4, fields: &[Text, Fixed(4), Text, Since(3, &Text)] },
+    Api { key: ApiKey::LeaveGroup, versions: 0..=5, fields: &[
+        Text, In(0..=2, &Text), Since(3, &Array(&[Text, Text, Since(5, &Text)])),
+    ] },
+    Api { key: ApiKey::SyncGroup, versions: 0..=5, fields: &[
+        Text, Fixed(4), Text, Since(3, &Text), Since(5, &Text), Since(5, &Text), Array(&[Text, Bytes]),
+    ] },
     Api { key: ApiKey::ConsumerGroupHeartbeat, versions: 0..=1, fields: &[
         Text, Text, Fixed(4), Text, Text, Fixed(4), NAMES, In(1..=1, &Text), Text, Array(&[Fixed(16), INTS]),
     ] },
     Api { key: ApiKey::DescribeGroups, versions: 0..=6, fields: &[NAMES, In(3..=6, &Fixed(1))] },
     Api { key: ApiKey::ListGroups, versions: 0..=5, fields: &[In(4..=5, &NAMES), In(5..=5, &NAMES)] },
-    Api { key: ApiKey::ApiVersions, versions: 0..=4, fields: &[In(3..=4, &Text), In(3..=4, &Text)] },
-    Api { key: ApiKey::CreateTopics, versions: 2..=7, fields: &[
-        Array(&[Text, Fixed(6), Array(&[Fixed(4), INTS]), Array(&[Text, Text])]), Fixed(5),
+    Api { key: ApiKey::ApiVersions, versions: 0..=5, fields: &[
+        Since(3, &Text), Since(3, &Text), Since(5, &Text), Since(5, &Fixed(4)),
     ] },
-    Api { key: ApiKey::DeleteTopics, versions: 1..=6, fields: &[In(1..=5, &NAMES), In(6..=6, &Array(&[Text, Fixed(16)])), Fixed(4)] },
+    Api { key: ApiKey::CreateTopics, versions: 0..=7, fields: &[
+        Array(&[Text, Fixed(6), Array(&[Fixed(4), INTS]), Array(&[Text, Text])]), Fixed(4), Filled(1..=7, &[0]),
+    ] },
+    Api { key: ApiKey::DeleteTopics, versions: 0..=6, fields: &[
+        In(0..=5, &NAMES), Since(6, &Array(&[Text, UUID])), Fixed(4),
+    ] },
     Api { key: ApiKey::InitProducerId, versions: 0..=5, fields: &[Text, Fixed(4), In(3..=5, &PRODUCER)] },
-    Api { key: ApiKey::AddPartitionsToTxn, versions: 0..=3, fields: &[Text, PRODUCER, PARTITIONS] },
+    Api { key: ApiKey::AddPartitionsToTxn, versions: 0..=5, fields: &[Text, PRODUCER, PARTITIONS] },
     Api { key: ApiKey::AddOffsetsToTxn, versions: 0..=4, fields: &[Text, PRODUCER, Text] },
     Api { key: ApiKey::EndTxn, versions: 0..=5, fields: &[Text, PRODUCER, Fixed(1)] },
-    Api { key: ApiKey::TxnOffsetCommit, versions: 0..=5, fields: &[
-        Text, Text, PRODUCER, In(3..=5, &Fixed(4)), In(3..=5, &Text), In(3..=5, &Text),
-        Array(&[Text, Array(&[Fixed(12), In(2..=5, &Fixed(4)), Text])]),
+    Api { key: ApiKey::TxnOffsetCommit, versions: 0..=6, fields: &[
+        Text, Text, PRODUCER, Since(3, &Fixed(4)), Since(3, &Text), Since(3, &Text),
+        Array(&[In(0..=5, &Text), Since(6, &UUID), Array(&[Fixed(12), Since(2, &Fixed(4)), Text])]),
     ] },
-    Api { key: ApiKey::OffsetForLeaderEpoch, versions: 2..=3, fields: &[In(3..=3, &Fixed(4)), Array(&[Text, Array(&[Fixed(12)])])] },
-    Api { key: ApiKey::DescribeConfigs, versions: 1..=4, fields: &[Array(&[Fixed(1), Text, NAMES]), Fixed(1), In(3..=4, &Fixed(1))] },
+    Api { key: ApiKey::OffsetForLeaderEpoch, versions: 0..=4, fields: &[
+        Since(3, &Fixed(4)), Array(&[Text, Array(&[Fixed(4), Filled(2..=4, &[0xff; 4]), Fixed(4)])]),
+    ] },
+    Api { key: ApiKey::DescribeConfigs, versions: 0..=4, fields: &[
+        Array(&[Fixed(1), Text, NAMES]), Filled(1..=4, &[0]), Since(3, &Fixed(1)),
+    ] },
     Api { key: ApiKey::CreatePartitions, versions: 0..=3, fields: &[Array(&[Text, Fixed(4), Array(&[INTS])]), Fixed(5)] },
     Api { key: ApiKey::AlterConfigs, versions: 0..=2, fields: &[
         Array(&[Fixed(1), Text, Array(&[Text, Text])]), Fixed(1),
@@ -119,8 +143,8 @@ pub(super) const APIS: &[Api] = &[
         Fixed(4), In(1..=1, &Fixed(1)), Array(&[Text, Array(&[Fixed(4), INTS])]),
     ] },
     Api { key: ApiKey::ListPartitionReassignments, versions: 0..=0, fields: &[Fixed(4), PARTITIONS] },
-    Api { key: ApiKey::DescribeLogDirs, versions: 1..=4, fields: &[PARTITIONS] },
-    Api { key: ApiKey::AlterReplicaLogDirs, versions: 1..=2, fields: &[Array(&[Text, PARTITIONS])] },
+    Api { key: ApiKey::DescribeLogDirs, versions: 0..=5, fields: &[PARTITIONS] },
+    Api { key: ApiKey::AlterReplicaLogDirs, versions: 0..=2, fields: &[Array(&[Text, PARTITIONS])] },
     Api { key: ApiKey::DescribeQuorum, versions: 0..=2, fields: &[Array(&[Text, Array(&[Fixed(4), STRUCTURE])])] },
     Api { key: ApiKey::UnregisterBroker, versions: 0..=0, fields: &[Fixed(4)] },
     Api { key: ApiKey::UpdateFeatures, versions: 0..=2, fields: &[
@@ -131,24 +155,26 @@ pub(super) const APIS: &[Api] = &[
         NAMES, Array(&[Fixed(8)]), In(1..=2, &Fixed(8)), In(2..=2, &Text),
     ] },
     Api { key: ApiKey::DescribeTransactions, versions: 0..=0, fields: &[NAMES] },
-    Api { key: ApiKey::WriteTxnMarkers, versions: 1..=1, fields: &[
-        Array(&[PRODUCER, Fixed(1), PARTITIONS, Fixed(4)]),
+    Api { key: ApiKey::WriteTxnMarkers, versions: 0..=2, fields: &[
+        Array(&[PRODUCER, Fixed(1), PARTITIONS, Fixed(4), Since(2, &Fixed(1))]),
     ] },
     Api { key: ApiKey::DescribeClientQuotas, versions: 0..=1, fields: &[Array(&[Text, Fixed(1), Text]), Fixed(1)] },
     Api { key: ApiKey::AlterClientQuotas, versions: 0..=1, fields: &[
         Array(&[Array(&[Text, Text]), Array(&[Text, Fixed(9)])]), Fixed(1),
     ] },
-    Api { key: ApiKey::DescribeAcls, versions: 1..=3, fields: ACL },
-    Api { key: ApiKey::CreateAcls, versions: 1..=3, fields: &[Array(ACL)] },
-    Api { key: ApiKey::DeleteAcls, versions: 1..=3, fields: &[Array(ACL)] },
+    Api { key: ApiKey::DescribeAcls, versions: 0..=3, fields: ACL },
+    Api { key: ApiKey::CreateAcls, versions: 0..=3, fields: &[Array(ACL)] },
+    Api { key: ApiKey::DeleteAcls, versions: 0..=3, fields: &[Array(ACL)] },
     Api { key: ApiKey::DescribeUserScramCredentials, versions: 0..=0, fields: &[Array(&[Text, STRUCTURE])] },
     Api { key: ApiKey::AlterUserScramCredentials, versions: 0..=0, fields: &[
         Array(&[Text, Fixed(1)]), Array(&[Text, Fixed(5), Bytes, Bytes]),
     ] },
-    Api { key: ApiKey::AddRaftVoter, versions: 0..=0, fields: &[Text, Fixed(24), Array(&[Text, Text, Fixed(2)])] },
+    Api { key: ApiKey::AddRaftVoter, versions: 0..=1, fields: &[
+        Text, Fixed(24), Array(&[Text, Text, Fixed(2)]), Since(1, &Fixed(1)),
+    ] },
     Api { key: ApiKey::RemoveRaftVoter, versions: 0..=0, fields: &[Text, Fixed(20)] },
     Api { key: ApiKey::ShareGroupHeartbeat, versions: 1..=1, fields: &[Text, Text, Fixed(4), Text, NAMES] },
-    Api { key: ApiKey::DeleteGroups, versions: 0..=1, fields: &[NAMES] },
+    Api { key: ApiKey::DeleteGroups, versions: 0..=3, fields: &[NAMES] },
     Api { key: ApiKey::IncrementalAlterConfigs, versions: 0..=1, fields: &[
         Array(&[Fixed(1), Text, Array(&[Text, Fixed(1), Text])]), Fixed(1),
     ] },
@@ -156,6 +182,21 @@ pub(super) const APIS: &[Api] = &[
 ];
 
 impl Api {
+    /// Returns whether a version is answered. The others are advertised only because Kafka has them.
+    pub(super) fn is_served(&self, version: i16) -> bool {
+        match self.key {
+            // Older ones have the message formats from before Kafka 0.11.
+            ApiKey::Produce => version >= 3,
+            ApiKey::Fetch => version >= 4,
+            // Version 0 keeps offsets in ZooKeeper.
+            ApiKey::OffsetCommit | ApiKey::OffsetFetch => version >= 1,
+            // Only brokers send the others.
+            ApiKey::WriteTxnMarkers => version >= 1,
+            ApiKey::AddPartitionsToTxn => version <= 3,
+            _ => true,
+        }
+    }
+
     /// Checks that `frame` holds a header and a complete request of this API. Like Kafka, it allows trailing bytes.
     pub(super) fn check(&self, frame: &[u8], version: i16) -> Result<(), BadFrame> {
         let is_flexible = self.key.request_header_version(version) >= 2;
@@ -209,7 +250,9 @@ impl Walk<'_> {
                 _ => None,
             },
             In(versions, field) if versions.contains(&self.version) => self.field(field),
-            In(..) => Some(()),
+            Since(first, field) if self.version >= *first => self.field(field),
+            Filled(versions, bytes) if versions.contains(&self.version) => self.reader.take(bytes.len()).map(drop),
+            In(..) | Since(..) | Filled(..) => Some(()),
         }
     }
 

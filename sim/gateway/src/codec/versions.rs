@@ -7,11 +7,12 @@ use faultline_types::release::Release;
 use kafka_protocol::messages::ApiKey;
 
 use super::features::Features;
+use super::legacy;
 use super::properties::Definitions;
 use super::shape::{APIS, Api};
 
-/// API, version, and the first release for which the gateway offers that version and higher ones. Versions that are not
-/// listed are offered for every release. Those that only KIP-848 needs start with 4.0, although Kafka had them earlier.
+/// API, version, and the first release that has that version and higher ones. Releases before 2.3 also get the versions of
+/// 2.3. A test compares the result with real brokers from 3.6 on.
 const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::Produce, 9, "2.8.0"),
     (ApiKey::DeleteRecords, 2, "2.6.0"),
@@ -62,7 +63,8 @@ const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::ListGroups, 5, "3.8.0"),
     (ApiKey::DescribeGroups, 5, "2.4.0"),
     (ApiKey::DescribeGroups, 6, "4.0.0"),
-    (ApiKey::ConsumerGroupDescribe, 0, "4.0.0"),
+    (ApiKey::ConsumerGroupDescribe, 0, "3.8.0"),
+    (ApiKey::ConsumerGroupDescribe, 1, "4.0.0"),
     (ApiKey::OffsetDelete, 0, "2.4.0"),
     (ApiKey::ElectLeaders, 0, "2.2.0"),
     (ApiKey::ElectLeaders, 1, "2.4.0"),
@@ -76,6 +78,8 @@ const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::DescribeQuorum, 2, "3.9.0"),
     (ApiKey::AddRaftVoter, 0, "3.9.0"),
     (ApiKey::RemoveRaftVoter, 0, "3.9.0"),
+    (ApiKey::UpdateFeatures, 0, "2.7.0"),
+    (ApiKey::UpdateFeatures, 1, "3.3.0"),
     (ApiKey::UpdateFeatures, 2, "4.0.0"),
     (ApiKey::DescribeProducers, 0, "2.8.0"),
     (ApiKey::WriteTxnMarkers, 1, "2.8.0"),
@@ -96,11 +100,54 @@ const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::DescribeUserScramCredentials, 0, "2.7.0"),
     (ApiKey::AlterUserScramCredentials, 0, "2.7.0"),
     (ApiKey::ShareGroupHeartbeat, 1, "4.1.0"),
+    (ApiKey::DeleteGroups, 2, "2.4.0"),
+    (ApiKey::DeleteGroups, 3, "4.4.0"),
+    (ApiKey::DescribeLogDirs, 5, "4.3.0"),
+    (ApiKey::AddRaftVoter, 1, "4.2.0"),
+    (ApiKey::WriteTxnMarkers, 2, "4.2.0"),
     // KIP-848.
-    (ApiKey::ConsumerGroupHeartbeat, 0, "4.0.0"),
-    (ApiKey::Metadata, 10, "4.0.0"),
-    (ApiKey::OffsetCommit, 8, "4.0.0"),
-    (ApiKey::OffsetFetch, 8, "4.0.0"),
+    (ApiKey::ConsumerGroupHeartbeat, 0, "3.7.0"),
+    (ApiKey::ConsumerGroupHeartbeat, 1, "4.0.0"),
+    (ApiKey::OffsetCommit, 9, "3.7.0"),
+    (ApiKey::OffsetFetch, 9, "3.7.0"),
+    // KIP-516: topic ids.
+    (ApiKey::Metadata, 10, "2.8.0"),
+    (ApiKey::Metadata, 12, "3.1.0"),
+    (ApiKey::Fetch, 13, "3.1.0"),
+    (ApiKey::Produce, 13, "4.1.0"),
+    (ApiKey::OffsetCommit, 10, "4.2.0"),
+    (ApiKey::OffsetFetch, 10, "4.2.0"),
+    (ApiKey::TxnOffsetCommit, 6, "4.4.0"),
+    // Consumers and their groups.
+    (ApiKey::Fetch, 12, "2.7.0"),
+    (ApiKey::Fetch, 14, "3.5.0"),
+    (ApiKey::Fetch, 16, "3.7.0"),
+    (ApiKey::Fetch, 17, "3.9.0"),
+    (ApiKey::Fetch, 18, "4.1.0"),
+    (ApiKey::ListOffsets, 10, "4.0.0"),
+    (ApiKey::ListOffsets, 11, "4.2.0"),
+    (ApiKey::OffsetForLeaderEpoch, 4, "2.8.0"),
+    (ApiKey::OffsetCommit, 8, "2.4.0"),
+    (ApiKey::OffsetFetch, 8, "3.0.0"),
+    (ApiKey::FindCoordinator, 3, "2.4.0"),
+    (ApiKey::FindCoordinator, 4, "3.0.0"),
+    (ApiKey::FindCoordinator, 5, "3.8.0"),
+    (ApiKey::FindCoordinator, 6, "3.9.0"),
+    (ApiKey::JoinGroup, 6, "2.4.0"),
+    (ApiKey::JoinGroup, 7, "2.5.0"),
+    (ApiKey::JoinGroup, 8, "3.2.0"),
+    (ApiKey::SyncGroup, 4, "2.4.0"),
+    (ApiKey::SyncGroup, 5, "2.5.0"),
+    (ApiKey::Heartbeat, 4, "2.4.0"),
+    (ApiKey::LeaveGroup, 4, "2.4.0"),
+    (ApiKey::LeaveGroup, 5, "3.2.0"),
+    // All clients.
+    (ApiKey::ApiVersions, 4, "3.9.0"),
+    (ApiKey::ApiVersions, 5, "4.4.0"),
+    (ApiKey::Metadata, 13, "4.0.0"),
+    // Brokers.
+    (ApiKey::AddPartitionsToTxn, 4, "3.6.0"),
+    (ApiKey::AddPartitionsToTxn, 5, "3.8.0"),
 ];
 
 /// The APIs that are not offered in ZooKeeper mode.
@@ -108,7 +155,7 @@ const KRAFT_ONLY: [ApiKey; 6] = [
     ApiKey::DescribeQuorum,
     ApiKey::DescribeTopicPartitions,
     ApiKey::UnregisterBroker,
-    ApiKey::UpdateFeatures,
+    ApiKey::ListConfigResources,
     ApiKey::AddRaftVoter,
     ApiKey::RemoveRaftVoter,
 ];
@@ -120,6 +167,10 @@ const LAST_WITH_ZOOKEEPER: &str = "3.9.0";
 #[derive(Debug)]
 pub(super) struct Versions {
     pub(super) apis: Vec<(&'static Api, RangeInclusive<i16>)>,
+    /// Whether KIP-848 is enabled. Kafka 3 advertises its APIs, and refuses them by default.
+    pub(super) has_consumer_protocol: bool,
+    /// Whether the controllers have stored `min.insync.replicas` as the cluster's default (KIP-966).
+    pub(super) stores_min_isr: bool,
     pub(super) features: Features,
     pub(super) properties: Definitions,
 }
@@ -134,7 +185,13 @@ impl Versions {
         let offered = |api: &'static Api| {
             let missing = SINCE.iter().filter(|(key, _, first)| *key == api.key && !has(first));
             let highest = missing.map(|(_, version, _)| version - 1).min().unwrap_or(*api.versions.end());
-            Some((api, *api.versions.start()..=highest)).filter(|(_, versions)| !versions.is_empty())
+            // Kafka 4 still advertises the old versions of Produce, or librdkafka would not compress (KAFKA-18659).
+            let lowest = if has("4.0.0") && api.key != ApiKey::Produce {
+                legacy::oldest(api.key)
+            } else {
+                *api.versions.start()
+            };
+            Some((api, lowest..=highest)).filter(|(_, versions)| !versions.is_empty())
         };
         Self {
             apis: APIS
@@ -142,6 +199,8 @@ impl Versions {
                 .filter(|api| kafka.is_kraft() || !KRAFT_ONLY.contains(&api.key))
                 .filter_map(offered)
                 .collect(),
+            has_consumer_protocol: has("4.0.0"),
+            stores_min_isr: has("4.1.0"),
             features: Features::of(kafka, has),
             properties: Definitions::of(has),
         }

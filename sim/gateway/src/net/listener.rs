@@ -13,6 +13,10 @@ use tokio::sync::watch;
 const BACKLOG: i32 = 1_024;
 /// Pause after an error, such as too many open files.
 const RETRY: Duration = Duration::from_millis(100);
+/// The kernel does not report the connections that it refuses. The port of a broker that is down therefore alternates between
+/// refusing them, and accepting them so that the session can count and reset them.
+const REFUSING: Duration = Duration::from_secs(2);
+const COUNTING: Duration = Duration::from_secs(1);
 /// Connections that fill an accept queue of length 0. Linux needs one; the others are for kernels that round up.
 const FILLERS: usize = 3;
 
@@ -61,9 +65,7 @@ async fn hold(
     accepted: &impl Fn(io::Result<TcpStream>),
 ) -> io::Result<()> {
     if state == Reachability::Refused {
-        *listener = None;
-        let _reserved = bind(address)?;
-        return std::future::pending().await;
+        return refuse(listener, address, accepted).await;
     }
     let listener = match listener {
         Some(listener) => listener,
@@ -76,8 +78,35 @@ async fn hold(
         return std::future::pending().await;
     }
     SockRef::from(&*listener).listen(BACKLOG)?;
+    accept(listener, accepted).await
+}
+
+async fn accept(listener: &TcpListener, accepted: &impl Fn(io::Result<TcpStream>)) -> io::Result<()> {
     loop {
         accepted(Ok(listener.accept().await?.0));
+    }
+}
+
+async fn refuse(
+    listener: &mut Option<TcpListener>,
+    address: SocketAddr,
+    accepted: &impl Fn(io::Result<TcpStream>),
+) -> io::Result<()> {
+    loop {
+        // A child process has a copy of the socket until its `exec`, which would keep listening. Only Linux can end that.
+        if let Some(old) = listener.take()
+            && cfg!(target_os = "linux")
+        {
+            SockRef::from(&old).shutdown(std::net::Shutdown::Read)?;
+        }
+        let reserved = bind(address)?;
+        tokio::time::sleep(REFUSING).await;
+
+        reserved.listen(BACKLOG)?;
+        let listener = listener.insert(TcpListener::from_std(reserved.into())?);
+        if let Ok(failure) = tokio::time::timeout(COUNTING, accept(listener, accepted)).await {
+            return failure;
+        }
     }
 }
 

@@ -71,6 +71,8 @@ pub trait Control {
     fn show(&mut self, line: &Line);
     /// Returns whether the session is to end.
     fn should_stop(&mut self) -> bool;
+    /// Runs before each [`Self::should_stop`].
+    fn poll(&mut self, _session: &mut Session) {}
     /// Returns the owner's driver, if it has one. Time then runs from the start instead of from the first request.
     fn driver(&mut self) -> Option<&mut dyn Driver> {
         None
@@ -208,6 +210,7 @@ impl Server {
             pump.session.take_lines().iter().for_each(|line| control.show(line));
             if Instant::now() >= next_poll {
                 next_poll = Instant::now() + POLL;
+                control.poll(&mut pump.session);
                 if control.should_stop() || pump.session.is_full() {
                     pump.handle(Event::Stop);
                 }
@@ -273,6 +276,9 @@ impl Pump {
             Event::Opened { socket, site, broker, security, out } => {
                 self.connections.insert(socket, out);
                 self.session.open_secured(socket, site, broker, security);
+                if self.session.reachability(site, broker) == Reachability::Refused {
+                    self.session.mark_refused(socket);
+                }
             }
             Event::TlsUsed => self.unused_tls = None,
             Event::TlsBegan { site } => self.unused_tls.iter_mut().for_each(|sites| _ = sites.insert(site)),

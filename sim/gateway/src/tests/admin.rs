@@ -55,9 +55,12 @@ fn edits_apply_to_the_stored_value_and_the_legacy_api_resets_the_rest() {
 
         let errors = [("log.index.interval.bytes", "99"), ("ssl.key.password", "hunter2"), ("log.dirs", "/a")]
             .map(|(name, value)| rig.administer(1, &edit((4, ""), name, 0, value)).responses[0].error_code);
-        assert_eq!(errors, [0, 0, InvalidRequest.code()]);
+        assert_eq!(errors, [0, InvalidRequest.code(), InvalidRequest.code()]);
+        let own = rig.connect(LONDON, 1);
+        assert_eq!(rig.call(own, 1, &edit((4, "1"), "ssl.key.password", 0, "hunter2")).responses[0].error_code, 0);
+        rig.sleep(2);
         assert_eq!(rig.property(OF_TOPIC, "index.interval.bytes"), "99 from 3");
-        assert_eq!(rig.property((4, "1"), "ssl.key.password"), "null from 3");
+        assert_eq!(rig.property((4, "1"), "ssl.key.password"), "null from 2");
         assert!(!format!("{:?}", rig.session.recording().scenario.applications).contains("hunter2"));
         assert_prints(&rig.verdict(), &["PASS", "preallocate", "log.index.interval.bytes"]);
     }

@@ -37,7 +37,10 @@ pub(super) fn request(key: ApiKey, version: i16) -> Sample {
         SaslAuthenticate => SaslAuthenticateRequest::default().with_auth_bytes("token".into()),
         Metadata => requests::metadata(TOPIC),
         DescribeCluster => DescribeClusterRequest::default(),
-        FindCoordinator => FindCoordinatorRequest::default().with_key(GROUP.into()).with_key_type((version == 1).into()),
+        FindCoordinator => match version {
+            ..4 => FindCoordinatorRequest::default().with_key(GROUP.into()).with_key_type((version == 1).into()),
+            _ => FindCoordinatorRequest::default().with_coordinator_keys(vec![GROUP.into(), "other".into()]),
+        },
         InitProducerId => match version {
             0 => InitProducerIdRequest::default().with_transactional_id(None),
             1 | 2 => Producer { id: -1, epoch: -1, ..Producer::FIRST }.init(),
@@ -100,14 +103,14 @@ pub(super) fn request(key: ApiKey, version: i16) -> Sample {
 fn samples() -> Vec<Sample> {
     let versions = |(key, min, max): (i16, i16, i16)| {
         let key = ApiKey::try_from(key).unwrap();
-        (if key == ApiKey::Produce { 3 } else { min }..=max).map(move |version| request(key, version))
+        (min..=max).map(move |version| request(key, version))
     };
     advertised().into_iter().flat_map(versions).collect()
 }
 
 #[test]
 fn every_advertised_version_is_answered_and_no_shorter_frame_is() {
-    let mut rig = Rig::new(KRAFT);
+    let mut rig = super::versions::cluster(KRAFT, "version: fixed");
     rig.create(LONDON, &[1, 2, 3], &[]);
     rig.coordinator(1);
     for (frame, check) in samples() {

@@ -13,6 +13,7 @@ mod journal;
 mod producers;
 mod records;
 mod recovery;
+mod refusals;
 mod requests;
 mod runbooks;
 mod sasl;

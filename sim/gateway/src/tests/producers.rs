@@ -62,7 +62,8 @@ fn outage(verdict: &Verdict) -> u64 {
 
 #[test]
 fn a_producer_that_never_resumes_is_found_and_misses_the_limit_on_outages() {
-    let (mut rig, _) = steady();
+    let (mut rig, socket) = steady();
+    rig.send(socket, 8, &produce(-1, batch_with(&["never acknowledged"], Compression::None, rig.now_ms(), None)));
     rig.kill("broker1");
     rig.sleep(30);
     let verdict = rig.finds(&[FindingKind::SilentProducer]);
@@ -70,6 +71,14 @@ fn a_producer_that_never_resumes_is_found_and_misses_the_limit_on_outages() {
     assert_eq!(verdict.json()["findings"][0]["kind"], "silent-producer");
     let limits = Limits { max_outage: Some(Span::from_secs(20)), ..Limits::default() }.into();
     assert_prints(&Verdict::of(rig.session.recording(), 0, &limits).unwrap(), &["FAIL  a client never resumed"]);
+}
+
+#[test]
+fn silence_after_the_last_acknowledgement_is_only_a_hint() {
+    let (mut rig, _) = steady();
+    rig.kill("broker1");
+    rig.sleep(30);
+    assert_prints(&rig.finds(&[]), &["app@london stopped writing to orders", "only a hint"]);
 }
 
 #[test]
@@ -105,7 +114,7 @@ fn event_times_neither_hide_an_outage_nor_create_one() {
 }
 
 #[test]
-fn a_queue_without_its_older_records_shows_that_they_expired() {
+fn a_queue_without_its_older_records_is_a_hint_that_they_expired() {
     // The producer kept the last 2 s, kept everything, blocked in send(), or repeated a blocking send.
     for (records, age, kinds) in [(4, 2, &[FindingKind::ExpiredRecords][..]), (24, 12, &[]), (1, 12, &[]), (1, 2, &[])]
     {
@@ -119,9 +128,9 @@ fn a_queue_without_its_older_records_shows_that_they_expired() {
             batch_with(&vec!["queued"; records], Compression::None, rig.now_ms() - 1_000 * age, None),
         );
         rig.stream(socket, 4, None);
-        assert!(
-            rig.finds(kinds).report.result.review.findings.iter().all(|it| (18..=22).contains(&it.records.unwrap()))
-        );
+        let hints = rig.finds(&[]).report.result.review.findings;
+        assert_eq!(Vec::from_iter(hints.iter().map(|hint| hint.kind)), kinds);
+        assert!(hints.iter().all(|hint| (18..=22).contains(&hint.records.unwrap())));
     }
 }
 
@@ -138,7 +147,7 @@ fn a_transactional_producer_is_not_suspected_of_expired_records() {
     rig.sleep(12);
     rig.write(other, -1, batch_with(&["queued"; 4], Compression::None, rig.now_ms() - 2_000, None));
     rig.stream(other, 4, None);
-    rig.finds(&[]);
+    assert!(rig.finds(&[]).report.result.review.findings.is_empty());
 }
 
 #[test]

@@ -15,7 +15,7 @@ use faultline_scenario::applications::unqualified;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::application::{Action, Applications, Backlog, Client, ClientInput, ClientOutput};
-use faultline_types::id::{BrokerId, ClusterId, FaultId, HostId, ProcessId};
+use faultline_types::id::{BrokerId, ClusterId, FaultId, HostId, ProcessId, Topic};
 use faultline_types::journal;
 use faultline_types::ports::KAFKA_PORT;
 use faultline_types::time::{Instant, Span};
@@ -213,16 +213,29 @@ impl LiveRun {
 
 /// Like [`LiveRun::reachability`], for a broker of any cluster.
 pub fn reachability(live: &LiveRun, from: HostId, cluster: ClusterId, broker: BrokerId) -> Reachability {
-    let Run { sim, deployment, .. } = &live.run;
-    let found =
-        deployment.processes.iter().find(|it| it.cluster == cluster && it.kind == ProcessKind::Broker { broker });
-    let Some(process) = found.map(|it| sim.routed(it.id)) else { return Reachability::Refused };
+    let sim = &live.run.sim;
+    let Some(process) = process_of(live, cluster, broker) else { return Reachability::Refused };
     let to = sim.host_of(process);
     match sim.is_host_up(from) && sim.is_host_up(to) && sim.is_open(from, to) && sim.is_open(to, from) {
         true if sim.is_listening(process, KAFKA_PORT) => Reachability::Open,
         true => Reachability::Refused,
         false => Reachability::Silent,
     }
+}
+
+/// Returns the partitions of a topic in a broker's metadata, each as whether it has a leader.
+pub fn known_leaders(live: &LiveRun, cluster: ClusterId, broker: BrokerId, topic: Topic) -> Vec<bool> {
+    match process_of(live, cluster, broker).map(|process| live.run.sim.process(process)) {
+        Some(Node::Broker(broker)) => faultline_cluster::kafka::broker::known_leaders(broker, topic),
+        _ => Vec::new(),
+    }
+}
+
+fn process_of(live: &LiveRun, cluster: ClusterId, broker: BrokerId) -> Option<ProcessId> {
+    let mut processes = live.run.deployment.processes.iter();
+    let found =
+        processes.find(|process| process.cluster == cluster && process.kind == ProcessKind::Broker { broker })?;
+    Some(live.run.sim.routed(found.id))
 }
 
 /// Like [`LiveRun::heal`], for the chosen faults only.

@@ -159,6 +159,11 @@ pub fn begin_copies(broker: &mut Broker) {
     broker.parts.replicas.begin_copies();
 }
 
+/// Returns the partitions of a topic in a broker's metadata, each as whether it has a leader.
+pub fn known_leaders(broker: &Broker, topic: faultline_types::id::Topic) -> Vec<bool> {
+    broker.parts.cache.respond(Some(&[topic])).partitions.iter().map(|partition| partition.leader.is_some()).collect()
+}
+
 /// Returns whether a running broker is copying data from before the run.
 pub fn is_copying(broker: &Broker) -> bool {
     broker.parts.replicas.is_copying()

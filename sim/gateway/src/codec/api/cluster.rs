@@ -10,6 +10,7 @@ use faultline_types::kafka::transaction::messages::{TxnRequest, TxnResponse};
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::api_versions_response::{ApiVersion, FinalizedFeatureKey, SupportedFeatureKey};
 use kafka_protocol::messages::describe_cluster_response::DescribeClusterBroker;
+use kafka_protocol::messages::find_coordinator_response::Coordinator;
 use kafka_protocol::messages::metadata_response::{
     MetadataResponseBroker, MetadataResponsePartition, MetadataResponseTopic,
 };
@@ -38,7 +39,12 @@ fn api_keys(versions: &Versions) -> ApiVersionsResponse {
     ApiVersionsResponse::default().with_api_keys(apis.collect())
 }
 
-pub(super) fn api_versions(_: &mut Codec, header: &Header, _: ApiVersionsRequest) -> Call {
+pub(super) fn api_versions(codec: &mut Codec, header: &Header, request: ApiVersionsRequest) -> Call {
+    // KIP-1242: the client expected another server at this address.
+    if request.cluster_id.is_some_and(|id| *id != *codec.cluster_id || request.node_id != header.caller.broker.0) {
+        let error = ResponseError::RebootstrapRequired.code();
+        return header.call(Vec::new(), move |_, _| ApiVersionsResponse::default().with_error_code(error));
+    }
     let version = header.version;
     header.call(Vec::new(), move |codec, _| {
         let response = api_keys(&codec.versions);
@@ -111,6 +117,7 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
     let is_created = creates && codec.admin.quorum.is_none();
     header.call(vec![Request::Metadata { topics, allow_auto_topic_creation: creates }], move |codec, mut responses| {
         let Some(Response::Metadata(found)) = responses.pop() else { return MetadataResponse::default() };
+        codec.topics.incarnations.extend(found.partitions.iter().map(|known| (known.partition.topic, known.topic_id)));
         let broker = |id: &BrokerId| {
             let (host, port, rack) = codec.address(site, *id);
             MetadataResponseBroker::default().with_node_id(id.0.into()).with_host(host).with_port(port).with_rack(rack)
@@ -194,35 +201,55 @@ pub(super) fn describe_cluster(codec: &mut Codec, header: &Header, request: Desc
 }
 
 pub(super) fn find_coordinator(codec: &mut Codec, header: &Header, request: FindCoordinatorRequest) -> Call {
-    let topic = if request.key_type == 0 { Topic::CONSUMER_OFFSETS } else { Topic::TRANSACTION_STATE };
-    let known = codec.coordinated.entry(crc32c::crc32c(request.key.as_bytes())).or_insert(topic);
-    // As in a scenario, a group takes precedence over a transactional id of the same name.
-    if topic == Topic::CONSUMER_OFFSETS {
-        *known = topic;
-    }
-    let find = match request.key_type {
-        0 => Ok(group_request(GroupRequest::FindCoordinator { group: Group(request.key.as_str().into()) })),
-        1 => transactional_id(&request.key).map(TxnRequest::FindCoordinator).map(transaction_request),
-        _ => Err(ResponseError::InvalidRequest),
-    };
+    // KIP-699.
+    let is_batched = header.version >= 4;
+    let keys = if is_batched { request.coordinator_keys } else { vec![request.key] };
+    let lookups = Vec::from_iter(keys.iter().map(|key| lookup(codec, request.key_type, key)));
     let site = header.caller.site;
-    let refused = find.as_ref().err().map(ResponseError::code);
-    header.call(find.into_iter().collect(), move |codec, mut responses| {
-        let found = match responses.pop() {
-            Some(
-                Response::Group(GroupResponse::Coordinator(found))
-                | Response::Transaction(TxnResponse::Coordinator(found)),
-            ) => found.map_err(code),
-            _ => Err(refused.unwrap_or(UNEXPECTED)),
-        };
-        match found {
-            Ok(broker) => {
-                let (host, port, _) = codec.address(site, broker);
-                FindCoordinatorResponse::default().with_node_id(broker.0.into()).with_host(host).with_port(port)
-            }
-            Err(error) => {
-                FindCoordinatorResponse::default().with_error_code(error).with_node_id((-1).into()).with_port(-1)
-            }
+    header.call(lookups.iter().flatten().cloned().collect(), move |codec, responses| {
+        let mut responses = responses.into_iter();
+        let mut coordinators = Vec::new();
+        for (key, lookup) in keys.into_iter().zip(lookups) {
+            let found = match lookup.map(|_| responses.next()) {
+                Ok(Some(
+                    Response::Group(GroupResponse::Coordinator(found))
+                    | Response::Transaction(TxnResponse::Coordinator(found)),
+                )) => found.map_err(code),
+                Ok(_) => Err(UNEXPECTED),
+                Err(refused) => Err(refused.code()),
+            };
+            let coordinator = Coordinator::default().with_key(key);
+            coordinators.push(match found {
+                Ok(broker) => {
+                    let (host, port, _) = codec.address(site, broker);
+                    coordinator.with_node_id(broker.0.into()).with_host(host).with_port(port)
+                }
+                Err(error) => coordinator.with_error_code(error).with_node_id((-1).into()).with_port(-1),
+            });
         }
+
+        let response = FindCoordinatorResponse::default();
+        if is_batched {
+            return response.with_coordinators(coordinators);
+        }
+        let Coordinator { error_code, node_id, host, port, .. } = coordinators.remove(0);
+        response.with_error_code(error_code).with_node_id(node_id).with_host(host).with_port(port)
     })
+}
+
+/// Returns the request for the coordinator of a group or of a transactional id.
+fn lookup(codec: &mut Codec, key_type: i8, key: &str) -> Result<Request, ResponseError> {
+    let checksum = crc32c::crc32c(key.as_bytes());
+    match key_type {
+        0 => {
+            // As in a scenario, a group takes precedence over a transactional id of the same name.
+            codec.coordinated.insert(checksum, Topic::CONSUMER_OFFSETS);
+            Ok(group_request(GroupRequest::FindCoordinator { group: Group(key.into()) }))
+        }
+        1 => {
+            codec.coordinated.entry(checksum).or_insert(Topic::TRANSACTION_STATE);
+            transactional_id(key).map(TxnRequest::FindCoordinator).map(transaction_request)
+        }
+        _ => Err(ResponseError::InvalidRequest),
+    }
 }

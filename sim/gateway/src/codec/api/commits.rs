@@ -17,6 +17,7 @@ use kafka_protocol::messages::offset_fetch_response::{
 use kafka_protocol::messages::{
     GroupId, OffsetCommitRequest, OffsetCommitResponse, OffsetFetchRequest, OffsetFetchResponse, TopicName,
 };
+use uuid::Uuid;
 
 use super::groups::{group, membership};
 use super::{UNEXPECTED, epoch, group_request, group_response, text};
@@ -34,13 +35,13 @@ impl Offsets {
     pub(super) fn add(
         &mut self,
         codec: &mut Codec,
-        topic: &str,
+        (name, id): (&str, Uuid),
         index: i32,
         offset: i64,
         leader_epoch: i32,
         metadata: Option<&str>,
     ) -> Result<(), ResponseError> {
-        let partition = codec.topics.partition(topic, index)?;
+        let partition = codec.topics.partition(&codec.topics.resolve(name, id)?, index)?;
         let metadata = metadata.unwrap_or_default();
         if metadata.len() > MAX_METADATA {
             return Err(ResponseError::OffsetMetadataTooLarge);
@@ -70,11 +71,20 @@ pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRe
             let metadata = it.committed_metadata.as_deref();
             (
                 index,
-                offsets.add(codec, &topic.name, index, it.committed_offset, it.committed_leader_epoch, metadata).err(),
+                offsets
+                    .add(
+                        codec,
+                        (&topic.name, topic.topic_id),
+                        index,
+                        it.committed_offset,
+                        it.committed_leader_epoch,
+                        metadata,
+                    )
+                    .err(),
             )
         };
         let refused: Vec<_> = topic.partitions.iter().map(admit).collect();
-        topics.push((topic.name, refused));
+        topics.push((topic.name, topic.topic_id, refused));
     }
     let generation = request.generation_id_or_member_epoch;
     let instance = request.group_instance_id.as_deref();
@@ -87,8 +97,9 @@ pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRe
                 .with_partition_index(index)
                 .with_error_code(refused.map_or(error, |it| it.code()))
         };
-        let topic = |(name, partitions): (_, Vec<_>)| {
+        let topic = |(name, id, partitions): (_, _, Vec<_>)| {
             OffsetCommitResponseTopic::default()
+                .with_topic_id(id)
                 .with_name(name)
                 .with_partitions(partitions.into_iter().map(partition).collect())
         };
@@ -100,7 +111,7 @@ pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRe
 struct Lookup {
     group: GroupId,
     /// `None` means all partitions that have an offset.
-    topics: Option<Vec<(TopicName, Vec<i32>)>>,
+    topics: Option<Vec<(TopicName, Uuid, Vec<i32>)>>,
 }
 
 pub(super) fn fetch(codec: &mut Codec, header: &Header, request: OffsetFetchRequest) -> Call {
@@ -109,11 +120,14 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, request: OffsetFetchRequ
     let lookups = if is_batched {
         let lookup = |it: OffsetFetchRequestGroup| Lookup {
             group: it.group_id,
-            topics: it.topics.map(|all| all.into_iter().map(|it| (it.name, it.partition_indexes)).collect()),
+            topics: it
+                .topics
+                .map(|all| all.into_iter().map(|it| (it.name, it.topic_id, it.partition_indexes)).collect()),
         };
         request.groups.into_iter().map(lookup).collect()
     } else {
-        let topics = request.topics.map(|all| all.into_iter().map(|it| (it.name, it.partition_indexes)).collect());
+        let topics =
+            request.topics.map(|all| all.into_iter().map(|it| (it.name, Uuid::nil(), it.partition_indexes)).collect());
         vec![Lookup { group: request.group_id, topics }]
     };
     let requests = lookups.iter().map(|lookup| lookup.request(codec, request.require_stable));
@@ -130,8 +144,13 @@ impl Lookup {
     fn request(&self, codec: &Codec, requires_stable: bool) -> Request {
         let group = group(&self.group);
         let Some(topics) = &self.topics else { return group_request(GroupRequest::FetchAll(group)) };
-        let all = topics.iter().flat_map(|(name, indexes)| indexes.iter().map(move |index| (name, *index)));
-        let partitions = all.flat_map(|(name, index)| codec.topics.partition(name, index)).collect();
+        let mut partitions = Vec::new();
+        for (name, id, indexes) in topics {
+            if let Ok(name) = codec.topics.resolve(name, *id) {
+                partitions.extend(indexes.iter().flat_map(|index| codec.topics.partition(&name, *index)));
+            }
+        }
+        let partitions = partitions.into();
         group_request(match requires_stable {
             true => GroupRequest::FetchStable { group, partitions },
             false => GroupRequest::Fetch { group, partitions },
@@ -147,13 +166,21 @@ impl Lookup {
         };
         let is_listed = self.topics.is_some();
         let wanted = self.topics.unwrap_or_else(|| {
-            let mut all: BTreeMap<String, Vec<i32>> = BTreeMap::new();
-            found.keys().for_each(|id| all.entry(codec.topics.name(id.topic)).or_default().push(id.partition.into()));
-            all.into_iter().map(|(name, indexes)| (text(name).into(), indexes)).collect()
+            let mut all: BTreeMap<(String, Uuid), Vec<i32>> = BTreeMap::new();
+            for id in found.keys() {
+                all.entry((codec.topics.name(id.topic), codec.topics.id(id.topic)))
+                    .or_default()
+                    .push(id.partition.into());
+            }
+            all.into_iter().map(|((name, id), indexes)| (text(name).into(), id, indexes)).collect()
         });
-        let topic = |(name, indexes): (TopicName, Vec<i32>)| {
+        let topic = |(name, id, indexes): (TopicName, Uuid, Vec<i32>)| {
+            let (known, error) = match codec.topics.resolve(&name, id) {
+                Ok(known) => (known, error),
+                Err(unknown) => (String::new(), unknown.code()),
+            };
             let partition = |index: i32| {
-                let position = codec.topics.partition(&name, index).ok().and_then(|id| found.get(&id));
+                let position = codec.topics.partition(&known, index).ok().and_then(|id| found.get(&id));
                 // Version 1 has no error field but those of the partitions.
                 OffsetFetchResponsePartitions::default()
                     .with_partition_index(index)
@@ -163,7 +190,7 @@ impl Lookup {
                     .with_metadata(Some(position.and_then(|it| codec.groups.text(it.metadata)).unwrap_or_default()))
             };
             let partitions = indexes.into_iter().map(partition).collect();
-            OffsetFetchResponseTopics::default().with_partitions(partitions).with_name(name)
+            OffsetFetchResponseTopics::default().with_partitions(partitions).with_name(name).with_topic_id(id)
         };
         // Clients expect UNSTABLE_OFFSET_COMMIT only for partitions.
         let is_of_partitions = is_listed && error == ResponseError::UnstableOffsetCommit.code();

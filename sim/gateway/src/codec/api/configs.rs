@@ -19,7 +19,7 @@ use super::admin::{failure, tool_response};
 use super::topics::{requests, result};
 use super::{Refusal, UNEXPECTED, text};
 use crate::codec::properties::{Entry, Kind, Level, View};
-use crate::codec::{Call, Caller, Codec, Header};
+use crate::codec::{Call, Caller, Codec, Header, legacy};
 
 /// `ConfigResource.Type`.
 const TOPIC: i8 = 2;
@@ -65,12 +65,20 @@ impl Codec {
             others.push(("node.id", broker.to_string()));
             others.extend(quorum.broker_config.as_ref().unwrap_or(&quorum.config).values());
         }
-        View { definitions: &self.versions.properties, broker, file, others, dynamic }.entries(resource)
+        View {
+            definitions: &self.versions.properties,
+            broker,
+            file,
+            others,
+            dynamic,
+            stores_min_isr: self.versions.stores_min_isr,
+        }
+        .entries(resource)
     }
 }
 
 pub(super) fn describe(codec: &mut Codec, header: &Header, request: DescribeConfigsRequest) -> Call {
-    let caller = header.caller;
+    let Header { caller, version, .. } = *header;
     let plan = |wanted: &DescribeConfigsResource| {
         let resource = codec.resource(caller.broker, wanted.resource_type, &wanted.resource_name)?;
         Ok((ToolRequest::DescribeConfigs(resource).into(), resource))
@@ -94,13 +102,17 @@ pub(super) fn describe(codec: &mut Codec, header: &Header, request: DescribeConf
                 .with_error_message(message)
                 .with_resource_type(wanted.resource_type)
                 .with_resource_name(wanted.resource_name)
-                .with_configs(entries.iter().map(|it| described(it, request.include_synonyms)).collect())
+                .with_configs(entries.iter().map(|it| described(it, request.include_synonyms, version)).collect())
         };
         DescribeConfigsResponse::default().with_results(request.resources.into_iter().zip(plans).map(one).collect())
     })
 }
 
-fn described(Entry { name, definition, levels }: &Entry, has_synonyms: bool) -> DescribeConfigsResourceResult {
+fn described(
+    Entry { name, definition, levels }: &Entry,
+    has_synonyms: bool,
+    version: i16,
+) -> DescribeConfigsResourceResult {
     let synonym = |it: &Level| {
         DescribeConfigsSynonym::default()
             .with_name(text(&it.name))
@@ -110,7 +122,7 @@ fn described(Entry { name, definition, levels }: &Entry, has_synonyms: bool) -> 
     DescribeConfigsResourceResult::default()
         .with_name(text(name))
         .with_value(levels[0].value.as_ref().map(text))
-        .with_config_source(levels[0].source)
+        .with_config_source(legacy::config_source(levels[0].source, version))
         .with_read_only(definition.is_static)
         .with_is_sensitive(definition.kind == Kind::Password)
         .with_config_type(definition.kind as i8)

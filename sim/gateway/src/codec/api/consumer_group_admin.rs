@@ -29,6 +29,9 @@ pub(super) fn describe(_: &mut Codec, header: &Header, request: ConsumerGroupDes
         let ids = metadata.partitions.iter().map(|it| (it.partition.topic, it.topic_id)).collect();
         let groups = request.group_ids.into_iter().zip(responses).map(|(name, response)| {
             let group = match described(Some(response)).as_deref() {
+                _ if !codec.versions.has_consumer_protocol => {
+                    DescribedGroup::default().with_error_code(ResponseError::UnsupportedVersion.code())
+                }
                 Ok([GroupDescription::Consumer(state), ..]) => description(codec, state, &ids),
                 // Admin clients then try DescribeGroups.
                 Ok(others) => DescribedGroup::default()

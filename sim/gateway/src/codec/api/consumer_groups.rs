@@ -25,6 +25,9 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, mut request: Consume
         request.member_id = member_name(codec.groups.new_member());
     }
     let failed = |error| ConsumerGroupHeartbeatResponse::default().with_error_code(error);
+    if !codec.versions.has_consumer_protocol {
+        return header.call(Vec::new(), move |_, _| failed(ResponseError::UnsupportedVersion.code()));
+    }
     let heartbeat = match validate(&request).and_then(|()| convert(codec, header, &request)) {
         Ok(heartbeat) => heartbeat,
         Err((error, message)) => {
@@ -33,6 +36,7 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, mut request: Consume
     };
     // An assignment names topics by id, and the models' assignments have none. The coordinator's metadata does.
     let group = heartbeat.group.clone();
+    codec.groups.active.insert(group.clone(), codec.now);
     let ConsumerHeartbeat { member, instance, .. } = heartbeat;
     let subscribed = codec.groups.subscriptions.entry(group.clone()).or_default();
     subscribed.extend(heartbeat.topics.iter().flat_map(|topics| topics.iter()));

@@ -1,6 +1,6 @@
 //! Fetch.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::BytesMut;
 use faultline_types::fingerprint::IfSet;
@@ -12,20 +12,22 @@ use faultline_types::kafka::protocol::{self as model, ErrorCode, FetchSession, F
 use faultline_types::kafka::transaction::TxnPart;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::fetch_request::FetchPartition;
-use kafka_protocol::messages::fetch_response::{AbortedTransaction, FetchableTopicResponse, PartitionData};
+use kafka_protocol::messages::fetch_response::{
+    AbortedTransaction, FetchableTopicResponse, LeaderIdAndEpoch, NodeEndpoint, PartitionData,
+};
 use kafka_protocol::messages::{FetchRequest, FetchResponse};
 
 use super::{UNEXPECTED, epoch, isolation, millis, offsets_topic};
 use crate::codec::batch::write_marker;
 use crate::codec::errors::code;
 use crate::codec::records::write_empty;
-use crate::codec::{Call, Codec, Header};
+use crate::codec::{Call, Caller, Codec, Header, names};
 
 /// The default of the broker's `fetch.max.bytes`.
 const MAX_BYTES: i32 = 55 << 20;
 
 pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchRequest) -> Call {
-    let broker = header.caller.broker;
+    let Header { caller: Caller { broker, site, .. }, version, .. } = *header;
     let session = match codec.fetch_sessions.expand(broker, &mut request, codec.now) {
         Ok(session) => session,
         Err(error) => {
@@ -36,12 +38,14 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
     let mut partitions = BTreeMap::new();
     let mut topics = Vec::new();
     for topic in request.topics {
+        let name = isolation.and(codec.topics.resolve(&topic.topic, topic.topic_id));
         let mut admit = |wanted: &FetchPartition| {
-            let partition = isolation.and(codec.topics.readable_partition(&topic.topic, wanted.partition))?;
+            let partition =
+                codec.topics.readable_partition(name.as_ref().map_err(|error| *error)?, wanted.partition)?;
             let fetch = model::FetchPartition {
                 partition,
                 current_leader_epoch: epoch(wanted.current_leader_epoch),
-                topic_id: TopicId::ANY,
+                topic_id: names::incarnation(topic.topic_id).map_or(TopicId::ANY, |(_, id)| id),
                 fetch_offset: u64::try_from(wanted.fetch_offset).map_err(|_| ResponseError::OffsetOutOfRange)?,
                 last_fetched_epoch: None,
                 log_start_offset: 0,
@@ -50,7 +54,7 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
             partitions.insert(partition, fetch).map_or(Ok(partition), |_| Err(ResponseError::InvalidRequest))
         };
         let admitted: Vec<_> = topic.partitions.iter().map(|wanted| (wanted.partition, admit(wanted))).collect();
-        topics.push((topic.topic, admitted));
+        topics.push((topic.topic, topic.topic_id, admitted));
     }
     let fetch = model::FetchRequest {
         replica: None,
@@ -70,6 +74,8 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
             _ => Default::default(),
         };
         let fetched: BTreeMap<_, _> = fetched.into_iter().map(|it| (it.partition, it)).collect();
+        // KIP-951.
+        let hint = |fetched: &FetchedPartition| if version >= 16 { fetched.current_leader } else { None };
         let partition = |(index, admitted): (i32, Result<TopicPartition, ResponseError>)| {
             let failed = |error| PartitionData::default().with_error_code(error).with_high_watermark(-1);
             let data = match admitted.map(|partition| fetched.get(&partition)) {
@@ -78,18 +84,32 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
                     fetched,
                     details.get(&fetched.partition).map_or(&Cleaned::default(), |it| &it.cleaned),
                 ),
-                Ok(fetched) => failed(fetched.map_or(UNEXPECTED, |it| code(it.error))),
+                Ok(Some(fetched)) => {
+                    let leader = hint(fetched).map(|hint| {
+                        LeaderIdAndEpoch::default()
+                            .with_leader_id(hint.leader.0.into())
+                            .with_leader_epoch(hint.leader_epoch)
+                    });
+                    failed(code(fetched.error)).with_current_leader(leader.unwrap_or_default())
+                }
+                Ok(None) => failed(UNEXPECTED),
                 Err(error) => failed(error.code()),
             };
             data.with_partition_index(index)
         };
-        let topic = |(name, partitions): (_, Vec<_>)| {
+        let topic = |(name, id, partitions): (_, _, Vec<_>)| {
             FetchableTopicResponse::default()
                 .with_topic(name)
+                .with_topic_id(id)
                 .with_partitions(partitions.into_iter().map(partition).collect())
         };
         let mut response =
             FetchResponse::default().with_responses(topics.into_iter().map(topic).collect()).with_session_id(session);
+        for id in BTreeSet::from_iter(fetched.values().filter_map(hint).map(|hint| hint.leader)) {
+            let (host, port, rack) = codec.address(site, id);
+            let endpoint = NodeEndpoint::default().with_node_id(id.0.into()).with_host(host).with_port(port);
+            response.node_endpoints.push(endpoint.with_rack(rack));
+        }
         codec.fetch_sessions.trim(broker, &mut response);
         response
     })

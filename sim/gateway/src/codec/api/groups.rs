@@ -13,6 +13,7 @@ use faultline_types::kafka::group::messages::{
     GroupRequest, GroupResponse, JoinGroup, Joined, Membership, Subscription, SyncGroup,
 };
 use faultline_types::kafka::protocol::{ErrorCode, Response};
+use faultline_types::time::Instant;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::join_group_response::JoinGroupResponseMember;
 use kafka_protocol::messages::leave_group_request::MemberIdentity;
@@ -48,6 +49,8 @@ pub(in crate::codec) struct Groups {
     pub(super) consumers: Consumers,
     /// The latest member id of each static member.
     pub(super) instances: BTreeMap<(Group, Blob), MemberId>,
+    /// The time of each group's last heartbeat or commit.
+    pub(in crate::codec) active: BTreeMap<Group, Instant>,
     joins: u64,
 }
 
@@ -120,6 +123,7 @@ pub(super) fn membership(
     instance: Option<&str>,
 ) -> Membership {
     let instance = codec.groups.insert(instance.unwrap_or_default().as_bytes());
+    codec.groups.active.insert(group(name), codec.now);
     Membership { group: group(name), member: member_id(member), generation, instance }
 }
 
@@ -176,8 +180,10 @@ pub(super) fn join(codec: &mut Codec, header: &Header, request: JoinGroupRequest
     };
     header.call(vec![group_request(GroupRequest::Join(join))], move |codec, mut responses| match responses.pop() {
         Some(Response::Group(GroupResponse::Join(Ok(joined)))) => {
-            codec.groups.types.insert(group, protocol_type);
-            self::joined(&codec.groups, &joined).with_member_id(member.map(member_name).unwrap_or_default())
+            codec.groups.types.insert(group, protocol_type.clone());
+            self::joined(&codec.groups, &joined)
+                .with_protocol_type(Some(protocol_type))
+                .with_member_id(member.map(member_name).unwrap_or_default())
         }
         Some(Response::Group(GroupResponse::Join(Err(refused)))) => {
             if refused.error == ErrorCode::InconsistentGroupProtocol && codec.groups.subscriptions.contains_key(&group)
@@ -233,9 +239,10 @@ pub(super) fn sync(codec: &mut Codec, header: &Header, request: SyncGroupRequest
     let sync = SyncGroup { membership, assignment: assignment.into(), encoded: Unhashed(encoded) };
     header.call(vec![group_request(GroupRequest::Sync(sync))], |codec, mut responses| {
         match group_response(responses.pop()) {
-            Ok(GroupResponse::SyncEncoded { encoded, .. }) => {
-                SyncGroupResponse::default().with_assignment(codec.groups.get(encoded))
-            }
+            Ok(GroupResponse::SyncEncoded { encoded, .. }) => SyncGroupResponse::default()
+                .with_protocol_type(request.protocol_type)
+                .with_protocol_name(request.protocol_name)
+                .with_assignment(codec.groups.get(encoded)),
             other => SyncGroupResponse::default().with_error_code(other.err().unwrap_or(UNEXPECTED)),
         }
     })

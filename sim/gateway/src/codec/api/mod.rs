@@ -33,10 +33,11 @@ use super::{BadFrame, Call, Codec, Header, protocol_error};
 
 /// Decodes the body of a request, whose shape has been checked, and passes it to its API's function.
 pub(super) fn dispatch(codec: &mut Codec, key: ApiKey, header: &Header, mut body: Bytes) -> Result<Call, BadFrame> {
+    let version = header.version.max(super::legacy::oldest(key));
     macro_rules! apis {
         ($($key:ident => $handle:path,)*) => {
             match key {
-                $(ApiKey::$key => Ok($handle(codec, header, Decodable::decode(&mut body, header.version).map_err(protocol_error)?)),)*
+                $(ApiKey::$key => Ok($handle(codec, header, Decodable::decode(&mut body, version).map_err(protocol_error)?)),)*
                 _ => Err(BadFrame::Unsupported(key as i16, header.version)),
             }
         };
@@ -145,7 +146,7 @@ fn group_response(response: Option<Response>) -> Result<GroupResponse, i16> {
 }
 
 /// Returns the error number of an admin request about one topic or resource.
-fn admin_code(response: Option<Response>) -> i16 {
+pub(crate) fn admin_code(response: Option<Response>) -> i16 {
     let Some(Response::Admin(response)) = response else { return UNEXPECTED };
     code(match *response {
         AdminResponse::Failed(error) => error,

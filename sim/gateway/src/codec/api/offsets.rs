@@ -25,6 +25,7 @@ const MAX_TIMESTAMP: i64 = -3;
 /// Without tiered storage, the whole log is local.
 const EARLIEST_LOCAL: i64 = -4;
 const LATEST_TIERED: i64 = -5;
+const EARLIEST_PENDING_UPLOAD: i64 = -6;
 
 /// Offset, timestamp and leader epoch.
 type Found = (i64, i64, i32);
@@ -47,6 +48,7 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
                 EARLIEST => ends.push(end(OffsetSpec::Earliest)),
                 EARLIEST_LOCAL if header.version >= 8 => ends.push(end(OffsetSpec::Earliest)),
                 LATEST_TIERED if header.version >= 9 => ends.push(end(OffsetSpec::Earliest)),
+                EARLIEST_PENDING_UPLOAD if header.version >= 11 => ends.push(end(OffsetSpec::Earliest)),
                 ms if ms >= 0 || ms == MAX_TIMESTAMP && header.version >= 7 => {
                     times.push(TimestampSearch {
                         partition,
@@ -77,11 +79,13 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
         }
         // A broker answers the queries in their order.
         let mut answer = |admitted: Result<i64, ResponseError>| match admitted.map_err(|error| error.code())? {
-            bound @ (LATEST | EARLIEST | EARLIEST_LOCAL | LATEST_TIERED) => match ends.next().ok_or(UNEXPECTED)? {
-                end if end.error != ErrorCode::None => Err(code(end.error)),
-                _ if bound == LATEST_TIERED => Ok(NOT_FOUND),
-                end => Ok((end.offset.cast_signed(), -1, end.leader_epoch)),
-            },
+            bound @ (LATEST | EARLIEST | EARLIEST_LOCAL | LATEST_TIERED | EARLIEST_PENDING_UPLOAD) => {
+                match ends.next().ok_or(UNEXPECTED)? {
+                    end if end.error != ErrorCode::None => Err(code(end.error)),
+                    _ if matches!(bound, LATEST_TIERED | EARLIEST_PENDING_UPLOAD) => Ok(NOT_FOUND),
+                    end => Ok((end.offset.cast_signed(), -1, end.leader_epoch)),
+                }
+            }
             ms => {
                 let (partition, candidates) = times.next().ok_or(UNEXPECTED)?;
                 // A `read_committed` consumer finds only records below the last stable offset.

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use bytes::Bytes;
 use faultline_types::fingerprint::IfSet;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::cleanup::Key;
 use faultline_types::kafka::cleanup::messages::produce_request;
-use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::config::{Acks, TimestampType};
 use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::protocol::{self as model, ErrorCode, RecordBatch, Response};
 use faultline_types::kafka::transaction::messages::TxnSender;
@@ -39,6 +40,7 @@ struct Admitted {
     /// The producer of the transactional batches.
     sender: Option<Arc<TxnSender>>,
     attempts: Vec<Attempt>,
+    rejected: Vec<(TopicPartition, Bytes)>,
     partitions: BTreeSet<TopicPartition>,
     records: usize,
     /// The keys of those records.
@@ -63,6 +65,10 @@ impl Admitted {
             return Err(ResponseError::MessageTooLarge);
         }
         let (batch, keys) = self.validate(codec, header.caller.broker, partition.topic, batch)?;
+        if codec.to_reject.take_if(|topic| *topic == partition.topic).is_some() {
+            self.rejected.push((partition, batch.bytes));
+            return Err(ResponseError::InvalidRecord);
+        }
         if !codec.has_room(batch.size()) {
             return Err(ResponseError::UnknownServerError);
         }
@@ -140,6 +146,16 @@ impl Codec {
         levels.into_iter().find_map(|(level, name)| dynamic.get(level, name)).map(str::trim)
     }
 
+    fn has_append_time(&self, broker: BrokerId, topic: Topic) -> bool {
+        match self.dynamic_property(broker, topic, "message.timestamp.type", "log.message.timestamp.type") {
+            Some(kind) => kind == "LogAppendTime",
+            None => self
+                .brokers
+                .get(&broker)
+                .is_some_and(|(file, _)| file.log_message_timestamp_type == TimestampType::LogAppendTime),
+        }
+    }
+
     /// Returns whether a broker may compact a topic. A codec for guests does not see the configuration.
     fn may_compact(&self, broker: BrokerId, topic: Topic) -> bool {
         let by_default = || self.brokers.get(&broker).is_some_and(|(file, _)| file.log_cleanup_policy.compacts);
@@ -156,14 +172,16 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
     let mut admitted = Admitted { transactional_id: request.transactional_id, ..Admitted::default() };
     let mut topics = Vec::new();
     for topic in request.topic_data {
-        let admit = |data: PartitionProduceData| match acks {
-            Some(_) => (data.index, admitted.add(codec, header, &topic.name, data)),
-            None => (data.index, Err(ResponseError::InvalidRequiredAcks)),
+        let name =
+            acks.ok_or(ResponseError::InvalidRequiredAcks).and(codec.topics.resolve(&topic.name, topic.topic_id));
+        let admit = |data: PartitionProduceData| match &name {
+            Ok(name) => (data.index, admitted.add(codec, header, name, data)),
+            Err(error) => (data.index, Err(*error)),
         };
         let partitions: Vec<_> = topic.partition_data.into_iter().map(admit).collect();
-        topics.push((topic.name, partitions));
+        topics.push((topic.name, topic.topic_id, partitions));
     }
-    let Admitted { attempts, sender, keys, needs_keys, .. } = admitted;
+    let Admitted { attempts, rejected, sender, keys, needs_keys, .. } = admitted;
     let keys = if needs_keys { keys } else { Vec::new() };
     let batches: Vec<_> =
         attempts.iter().map(|attempt| (attempt.partition, Arc::new(model_batch(codec, attempt)))).collect();
@@ -172,19 +190,29 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
         .filter(|_| !batches.is_empty())
         .map(|acks| produce_request(model::ProduceRequest { acks, timeout, batches, sender: IfSet(sender) }, keys));
     if acks == Some(Acks::None) {
-        return Call { requests: requests.into_iter().collect(), respond: None, attempts };
+        return Call { attempts, rejected, ..Call::new(requests.into_iter().collect(), None) };
     }
-    attempts.iter().for_each(|attempt| codec.retries.on_sent(attempt, codec.now));
+    for attempt in &attempts {
+        codec.retries.on_sent(attempt, codec.now);
+        if codec.has_append_time(header.caller.broker, attempt.partition.topic) {
+            codec.append_times.insert(attempt.values[0], None);
+        }
+    }
     let sent = attempts.clone();
     let version = header.version;
     let site = header.caller.site;
     let call = header.call(requests.into_iter().collect(), move |codec, mut responses| {
         let results = if let Some(Response::Produce(results)) = responses.pop() { results } else { Vec::new() };
         let results: BTreeMap<_, _> = results.into_iter().map(|result| (result.partition, result)).collect();
+        let mut append_times = BTreeMap::new();
         for attempt in &sent {
             codec.store.on_answered(attempt.partition, &attempt.values);
             let has_failed = results.get(&attempt.partition).is_none_or(|result| result.error != ErrorCode::None);
             codec.retries.on_ended(attempt, has_failed, codec.now);
+            if let (Some(time), false) = (codec.append_times.remove(&attempt.values[0]), has_failed) {
+                // A retry that the leader discards has no append of its own.
+                append_times.insert(attempt.partition, time.unwrap_or(codec.wall).as_ms().cast_signed());
+            }
         }
         // KIP-951.
         let hint = |result: &model::ProduceResult| result.current_leader.filter(|_| version >= 10);
@@ -202,13 +230,15 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
             });
             PartitionProduceResponse::default()
                 .with_current_leader(leader.unwrap_or_default())
+                .with_log_append_time_ms(admitted.ok().and_then(|id| append_times.get(&id).copied()).unwrap_or(-1))
                 .with_index(index)
                 .with_error_code(error)
                 .with_base_offset(offset.map_or(-1, u64::cast_signed))
         };
-        let topic = |(name, partitions): (_, Vec<_>)| {
+        let topic = |(name, id, partitions): (_, _, Vec<_>)| {
             TopicProduceResponse::default()
                 .with_name(name)
+                .with_topic_id(id)
                 .with_partition_responses(partitions.into_iter().map(partition).collect())
         };
         let leaders: BTreeSet<_> = results.values().filter_map(hint).map(|it| it.leader).collect();
@@ -220,7 +250,7 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
             .with_responses(topics.into_iter().map(topic).collect())
             .with_node_endpoints(leaders.into_iter().map(endpoint).collect())
     });
-    Call { attempts, ..call }
+    Call { attempts, rejected, ..call }
 }
 
 fn model_batch(codec: &Codec, Attempt { batch, values, .. }: &Attempt) -> RecordBatch {

@@ -25,7 +25,7 @@ use kafka_protocol::protocol::StrBytes;
 use super::admin::alter_configs::SET;
 use super::admin::change;
 use super::{Refusal, admin_code, text};
-use crate::codec::{Call, Caller, Codec, Header, names};
+use crate::codec::{Awaited, Call, Caller, Codec, Header, names};
 
 /// Maximum number of partitions that clients may create in total.
 const MAX_PARTITIONS: u32 = 50_000;
@@ -38,6 +38,9 @@ impl Codec {
         if !names::is_valid(name) || self.topics.get(name).is_some_and(Topic::is_internal) {
             let rule = "a topic name has 1 to 249 ASCII letters, digits, '.', '_' and '-', and is not internal";
             return Err((ResponseError::InvalidTopicException, rule.to_owned()));
+        }
+        if name == "__cluster_metadata" {
+            return Err((ResponseError::InvalidRequest, format!("Creation of internal topic {name} is prohibited.")));
         }
         let known = self.topics.get(name);
         let others: u32 =
@@ -55,6 +58,16 @@ impl Codec {
         let reserved = self.partitions.entry(topic).or_default();
         *reserved = partitions.max(*reserved);
         Ok(topic)
+    }
+
+    /// Returns the changes that delay a response, given the topic and its new size for each request.
+    fn awaited(&self, changes: impl Iterator<Item = (Topic, u16)>, timeout_ms: i32, is_dry_run: bool) -> Vec<Awaited> {
+        if self.admin.quorum.is_some() || is_dry_run || timeout_ms <= 0 {
+            return Vec::new();
+        }
+        let deadline = self.now + super::millis(timeout_ms);
+        let awaited = |(request, (topic, count))| Awaited { request, topic, partitions: usize::from(count), deadline };
+        changes.enumerate().map(awaited).collect()
     }
 
     /// Returns a topic that clients may change.
@@ -107,7 +120,9 @@ pub(super) fn create(codec: &mut Codec, header: &Header, request: CreateTopicsRe
         Ok((request, definition))
     };
     let (requests, plans) = requests(request.topics.iter().map(plan).collect());
-    header.call(requests, move |codec, responses| {
+    let awaited =
+        codec.awaited(plans.iter().flatten().map(|new| (new.topic, new.partitions)), request.timeout_ms, is_dry_run);
+    let call = header.call(requests, move |codec, responses| {
         let mut responses = responses.into_iter();
         let topic = |(wanted, plan): (CreatableTopic, _)| {
             let mut topic = CreatableTopicResult::default();
@@ -129,7 +144,8 @@ pub(super) fn create(codec: &mut Codec, header: &Header, request: CreateTopicsRe
             topic.with_name(wanted.name).with_error_code(error).with_error_message(message)
         };
         CreateTopicsResponse::default().with_topics(request.topics.into_iter().zip(plans).map(topic).collect())
-    })
+    });
+    Call { awaited, ..call }
 }
 
 /// Describes a new topic (KIP-525).
@@ -183,6 +199,7 @@ fn definition(
     let any_topic = Resource::Topic(Topic(0));
     let values: BTreeMap<_, _> = wanted.configs.iter().map(|it| (it.name.as_str(), it.value.as_deref())).collect();
     let edits = codec.edits(any_topic, values.iter().map(|(name, value)| (*name, SET, *value)))?;
+    codec.check_together(broker, any_topic, &edits, true)?;
     let properties =
         values.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect();
     let topic = codec.reserve(&wanted.name, partitions)?;
@@ -225,7 +242,8 @@ pub(super) fn delete(codec: &mut Codec, header: &Header, request: DeleteTopicsRe
         _ => Err((ResponseError::InvalidRequest, "expected either a topic's name or its id".to_owned())),
     };
     let (requests, plans) = requests(topics.iter().map(plan).collect());
-    header.call(requests, move |codec, responses| {
+    let awaited = codec.awaited(plans.iter().flatten().map(|topic| (*topic, 0)), request.timeout_ms, false);
+    let call = header.call(requests, move |codec, responses| {
         let mut responses = responses.into_iter();
         let topic = |(mut wanted, plan): (DeleteTopicState, _)| {
             let (error, message) = result(plan, |topic| {
@@ -243,7 +261,8 @@ pub(super) fn delete(codec: &mut Codec, header: &Header, request: DeleteTopicsRe
                 .with_error_message(message)
         };
         DeleteTopicsResponse::default().with_responses(topics.into_iter().zip(plans).map(topic).collect())
-    })
+    });
+    Call { awaited, ..call }
 }
 
 pub(super) fn create_partitions(codec: &mut Codec, header: &Header, request: CreatePartitionsRequest) -> Call {
@@ -254,18 +273,23 @@ pub(super) fn create_partitions(codec: &mut Codec, header: &Header, request: Cre
         let topic = codec.reserve(&wanted.name, count)?;
         let listed = wanted.assignments.iter().flatten();
         let assignment = listed.map(|it| it.broker_ids.iter().map(|id| BrokerId(id.0)).collect()).collect();
-        Ok((change(Change::CreatePartitions { topic, count: count as u16, assignment }, is_dry_run), ()))
+        Ok((
+            change(Change::CreatePartitions { topic, count: count as u16, assignment }, is_dry_run),
+            (topic, count as u16),
+        ))
     };
     let (requests, plans) = requests(request.topics.iter().map(plan).collect());
-    header.call(requests, move |_, responses| {
+    let awaited = codec.awaited(plans.iter().flatten().copied(), request.timeout_ms, is_dry_run);
+    let call = header.call(requests, move |_, responses| {
         let mut responses = responses.into_iter();
         let topic = |(wanted, plan): (CreatePartitionsTopic, _)| {
-            let (error, message) = result(plan, |()| admin_code(responses.next()));
+            let (error, message) = result(plan, |_| admin_code(responses.next()));
             CreatePartitionsTopicResult::default()
                 .with_name(wanted.name)
                 .with_error_code(error)
                 .with_error_message(message)
         };
         CreatePartitionsResponse::default().with_results(request.topics.into_iter().zip(plans).map(topic).collect())
-    })
+    });
+    Call { awaited, ..call }
 }

@@ -186,11 +186,20 @@ pub(super) fn commit_offsets(codec: &mut Codec, header: &Header, request: TxnOff
             let metadata = it.committed_metadata.as_deref();
             (
                 index,
-                offsets.add(codec, &topic.name, index, it.committed_offset, it.committed_leader_epoch, metadata).err(),
+                offsets
+                    .add(
+                        codec,
+                        (&topic.name, topic.topic_id),
+                        index,
+                        it.committed_offset,
+                        it.committed_leader_epoch,
+                        metadata,
+                    )
+                    .err(),
             )
         };
         let refused: Vec<_> = topic.partitions.iter().map(admit).collect();
-        topics.push((topic.name, refused));
+        topics.push((topic.name, topic.topic_id, refused));
     }
     let instance = request.group_instance_id.as_deref();
     let membership =
@@ -216,8 +225,9 @@ pub(super) fn commit_offsets(codec: &mut Codec, header: &Header, request: TxnOff
                 .with_partition_index(index)
                 .with_error_code(refused.map_or(error, |it| it.code()))
         };
-        let topic = |(name, partitions): (_, Vec<_>)| {
+        let topic = |(name, id, partitions): (_, _, Vec<_>)| {
             TxnOffsetCommitResponseTopic::default()
+                .with_topic_id(id)
                 .with_name(name)
                 .with_partitions(partitions.into_iter().map(partition).collect())
         };

@@ -46,6 +46,8 @@ pub(in crate::codec) struct View<'a> {
     /// The rest of its `server.properties`.
     pub(in crate::codec) others: Vec<(&'static str, String)>,
     pub(in crate::codec) dynamic: &'a DynamicConfigs,
+    /// Whether the file's `min.insync.replicas` has become the cluster's default.
+    pub(in crate::codec) stores_min_isr: bool,
 }
 
 impl View<'_> {
@@ -78,10 +80,11 @@ impl View<'_> {
         // A scenario stores effective values, so one that equals the default counts as unset.
         let is_set =
             |value: &&str| !value.is_empty() && definition.kind.parses(value) && Some(*value) != definition.default;
+        let stored = if self.stores_min_isr && inherited == "min.insync.replicas" { file.get(inherited) } else { None };
         let overrides = [
             (name, of_topic, Source::Topic),
             (inherited, of_broker.filter(|_| resource != Resource::Cluster), Source::Broker),
-            (inherited, self.dynamic.get(Resource::Cluster, inherited), Source::Cluster),
+            (inherited, self.dynamic.get(Resource::Cluster, inherited).or(stored.map(String::as_str)), Source::Cluster),
             (inherited, file.get(inherited).map(String::as_str).filter(is_set), Source::File),
         ];
         let default = (if inherited.is_empty() { name } else { inherited }, definition.default, Source::Default);

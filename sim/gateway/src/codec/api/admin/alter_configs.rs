@@ -41,13 +41,6 @@ impl Codec {
                 return Err((InvalidRequest, format!("{} is listed twice", shortened(name))));
             }
         }
-        let number = |name| match edits.get(name)? {
-            PropertyEdit::Set(value) => value.trim().parse::<i64>().ok(),
-            _ => None,
-        };
-        if number("min.compaction.lag.ms").zip(number("max.compaction.lag.ms")).is_some_and(|(min, max)| min > max) {
-            return Err((InvalidConfig, "min.compaction.lag.ms exceeds max.compaction.lag.ms".to_owned()));
-        }
         Ok(edits)
     }
 
@@ -109,11 +102,12 @@ impl Codec {
         }
     }
 
-    fn edit_request(&mut self, edit: ConfigEdit, is_dry_run: bool) -> Request {
+    fn edit_request(&mut self, header: &Header, edit: ConfigEdit, is_dry_run: bool) -> Result<Request, Refusal> {
+        self.check_together(header.caller.broker, edit.resource, &edit.edits, edit.deletes_others)?;
         if !is_dry_run {
             self.note_unsimulated(edit.resource, &edit.edits);
         }
-        change(Change::EditConfigs(edit), is_dry_run)
+        Ok(change(Change::EditConfigs(edit), is_dry_run))
     }
 }
 
@@ -126,7 +120,7 @@ pub(in crate::codec::api) fn incremental(
         let resource = codec.resource(header.caller.broker, wanted.resource_type, &wanted.resource_name)?;
         let operations = wanted.configs.iter().map(|it| (it.name.as_str(), it.config_operation, it.value.as_deref()));
         let edit = ConfigEdit { resource, edits: codec.edits(resource, operations)?, deletes_others: false };
-        Ok((codec.edit_request(edit, request.validate_only), ()))
+        Ok((codec.edit_request(header, edit, request.validate_only)?, ()))
     });
     let (requests, plans) = requests(plans.collect());
     header.call(requests, move |_, responses| {
@@ -149,7 +143,7 @@ pub(in crate::codec::api) fn replace(codec: &mut Codec, header: &Header, request
         let resource = codec.resource(header.caller.broker, wanted.resource_type, &wanted.resource_name)?;
         let operations = wanted.configs.iter().map(|it| (it.name.as_str(), SET, it.value.as_deref()));
         let edit = ConfigEdit { resource, edits: codec.edits(resource, operations)?, deletes_others: true };
-        Ok((codec.edit_request(edit, request.validate_only), ()))
+        Ok((codec.edit_request(header, edit, request.validate_only)?, ()))
     });
     let (requests, plans) = requests(plans.collect());
     header.call(requests, move |_, responses| {

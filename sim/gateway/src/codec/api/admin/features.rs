@@ -42,6 +42,9 @@ pub(in crate::codec::api) fn update(codec: &mut Codec, header: &Header, request:
 /// Returns the change that an update needs, if any.
 fn plan(codec: &mut Codec, update: &FeatureUpdateKey) -> Result<Option<Change>, Refusal> {
     let name = shortened(&update.feature);
+    if codec.admin.quorum.is_none() {
+        return Err((kafka_protocol::ResponseError::InvalidRequest, format!("ZooKeeper mode has no feature {name}")));
+    }
     let level = update.max_version_level;
     let may_downgrade = update.allow_downgrade || update.upgrade_type > UPGRADE;
     if let (METADATA_VERSION, Some(level)) = (name, metadata_version(level)) {

@@ -1,6 +1,7 @@
 //! The APIs that operators' tools use.
 
 pub(super) mod alter_configs;
+mod config_rules;
 pub(in crate::codec) mod credentials;
 pub(super) mod features;
 pub(super) mod log_dirs;
@@ -36,6 +37,8 @@ pub(in crate::codec) struct AdminState {
     pub(super) quorum: Option<Quorum>,
     controller_hosts: BTreeMap<BrokerId, String>,
     quotas: Quotas,
+    /// Whether the real brokers have tiered storage, which is not simulated.
+    has_tiered_storage: bool,
     /// `None` before the first request, and for guests.
     pub(in crate::codec) listener: Option<Listener>,
 }
@@ -45,7 +48,13 @@ impl AdminState {
         let quorum = scenario.cluster.kafka.kraft_quorum().cloned();
         let controllers = quorum.iter().flat_map(|quorum| &quorum.controllers);
         let hosts = controllers.map(|it| (it.id, scenario.topology.hosts[usize::from(it.host.0)].name.clone()));
-        Self { controller_hosts: hosts.collect(), quorum, quotas: Quotas::default(), listener: None }
+        Self {
+            controller_hosts: hosts.collect(),
+            quorum,
+            quotas: Quotas::default(),
+            has_tiered_storage: scenario.not_simulated().iter().any(|feature| feature.setting.starts_with("remote.")),
+            listener: None,
+        }
     }
 
     /// Returns a request without effect that succeeds only if a change could be stored now. In ZooKeeper mode, where

@@ -91,9 +91,15 @@ pub(in crate::codec::api) fn alter(codec: &mut Codec, header: &Header, request: 
 
 /// `ClientQuotaControlManager.validateEntity` and `validateQuotaKeyValue`.
 fn validate(entry: &wanted::EntryData) -> Result<Entity, Refusal> {
+    const WHOLE: [&str; 3] = ["producer_byte_rate", "consumer_byte_rate", "connection_creation_rate"];
     let keys = keys_of(entry.entity.iter().map(|it| it.entity_type.as_str()))?;
     if !entry.ops.iter().all(|op| op.remove || keys.contains(&op.key.as_str()) && op.value > 0.0) {
         return Err((ResponseError::InvalidRequest, format!("expected a positive value for {}", keys.join(", "))));
+    }
+    if let Some(op) =
+        entry.ops.iter().find(|op| !op.remove && WHOLE.contains(&op.key.as_str()) && op.value.fract() > 1e-6)
+    {
+        return Err((ResponseError::InvalidRequest, format!("{} cannot be a fractional value.", op.key.as_str())));
     }
     Ok(entry
         .entity

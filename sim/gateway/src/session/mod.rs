@@ -1,6 +1,9 @@
 //! A live run with its real connections, without I/O. The caller supplies frames and the time.
 
-use std::collections::{BTreeMap, VecDeque};
+mod refusals;
+mod responses;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -8,12 +11,11 @@ use faultline_run::run::live::{self, LiveRun, Reachability, Recording};
 use faultline_scenario::Scenario;
 use faultline_scenario::applications::{Served, qualified, topic_names};
 use faultline_scenario::schedule::Timed;
-use faultline_types::application::{Client, ClientInput, ClientOutput, Socket};
-use faultline_types::id::{BrokerId, ClusterId, FaultId, HostId, TopicPartition};
+use faultline_types::application::{Client, ClientInput, Socket};
+use faultline_types::id::{BrokerId, ClusterId, FaultId, Group, HostId, Topic, TopicPartition};
 use faultline_types::journal::Annotation;
-use faultline_types::kafka::cleanup::messages::{split_details, without_keys};
+use faultline_types::kafka::cleanup::messages::without_keys;
 use faultline_types::kafka::protocol::Response;
-use faultline_types::process::CloseReason;
 use faultline_types::time::{Instant, Span};
 use serde_json::{Value, json};
 
@@ -58,6 +60,9 @@ pub struct Session {
     /// The wall clock at the end of the warm-up; `None` until the session has begun.
     origin: Option<Instant>,
     rejections: Rejections,
+    refusals: refusals::Refusals,
+    /// The connections whose oldest response waits for a change of topics.
+    delayed: BTreeSet<Socket>,
 }
 
 /// A site with clients, as one cluster sees it.
@@ -67,6 +72,8 @@ struct Site {
     /// The host of its clients.
     host: HostId,
     cluster: ClusterId,
+    /// The name of all its clients, whatever their `client.id`.
+    client_name: Option<&'static str>,
 }
 
 #[derive(Debug)]
@@ -78,7 +85,7 @@ struct Connection {
     client: Option<u16>,
     /// Unanswered calls, each with its number of requests.
     calls: VecDeque<(Call, usize)>,
-    /// The responses for the oldest call so far.
+    /// The responses to their requests so far.
     responses: Vec<Response>,
 }
 
@@ -90,10 +97,24 @@ impl Session {
         let mut watchers = Clusters::new(scenario, &endpoints, max_stored);
         let live = LiveRun::new(scenario, seed, served.schedule.clone(), &mut watchers.observer());
         let name = |site| scenario.topology.site_name(site).to_owned();
-        let sites = |cluster| served.sites.iter().map(move |&(site, host)| Site { name: name(site), host, cluster });
+        let sites = |cluster| {
+            served.sites.iter().map(move |&(site, host)| Site { name: name(site), host, cluster, client_name: None })
+        };
         let sites = scenario.cluster_ids().flat_map(sites).collect();
-        let (clients, connections, outgoing, rejections) = Default::default();
-        Self { live, watchers, seed, sites, clients, connections, outgoing, origin: None, rejections }
+        let (clients, connections, outgoing, rejections, refusals, delayed) = Default::default();
+        Self {
+            live,
+            watchers,
+            seed,
+            sites,
+            clients,
+            connections,
+            outgoing,
+            origin: None,
+            rejections,
+            refusals,
+            delayed,
+        }
     }
 
     /// Replaces the cluster ids, which are otherwise the same in every session.
@@ -169,7 +190,11 @@ impl Session {
 
     fn try_frame(&mut self, socket: Socket, frame: Bytes) -> Result<(), BadFrame> {
         if let Some(&Connection { site, broker, client: None, .. }) = self.connections.get(&socket) {
-            let client = self.client(site, &Codec::client_id(&frame)?);
+            let name = self.client_name(site, &Codec::client_id(&frame)?);
+            if self.refuse(socket, site, broker, &name) {
+                return Ok(());
+            }
+            let client = self.client(site, name);
             self.connections.entry(socket).and_modify(|connection| connection.client = Some(client));
             self.live.submit(client, ClientInput::Open(socket, broker), &mut self.watchers.observer());
             self.deliver();
@@ -180,6 +205,9 @@ impl Session {
         let codec = &mut self.watchers.of(cluster).codec;
         let mut call = connection.authenticator.decode(codec, Caller { client, site, socket, broker }, frame)?;
         self.watchers.share_mirrored(cluster);
+        for payload in call.payloads() {
+            self.watchers.tap.push(|| Tapped::Payload { socket, payload });
+        }
         let requests = std::mem::take(&mut call.requests);
         match call.is_answered() {
             true => connection.calls.push_back((call, requests.len())),
@@ -192,15 +220,23 @@ impl Session {
         Ok(())
     }
 
+    /// Reports all clients of the site with this index under one name.
+    pub fn name_clients(&mut self, site: usize, name: &'static str) {
+        self.sites[site].client_name = Some(name);
+    }
+
+    fn client_name(&self, site: usize, client_id: &str) -> String {
+        let name = self.sites[site].client_name.unwrap_or(if client_id.is_empty() { "unnamed" } else { client_id });
+        printable(name).chars().take(MAX_CLIENT_ID).collect()
+    }
+
     /// Returns the index of a client, adding it if it is new.
-    fn client(&mut self, site: usize, client_id: &str) -> u16 {
-        let mut name: String =
-            printable(if client_id.is_empty() { "unnamed" } else { client_id }).chars().take(MAX_CLIENT_ID).collect();
+    fn client(&mut self, site: usize, mut name: String) -> u16 {
         if self.clients.len() >= MAX_CLIENTS && !self.clients.contains_key(&(site, name.clone())) {
             self.note(format!("clients after the first {MAX_CLIENTS} are reported together, as `others`"));
             name = "others".to_owned();
         }
-        let Site { name: site_name, host, cluster } = &self.sites[site];
+        let Site { name: site_name, host, cluster, .. } = &self.sites[site];
         *self.clients.entry((site, name)).or_insert_with_key(|(_, name)| {
             self.watchers.add_client(*cluster);
             let cluster = self.watchers.of(*cluster);
@@ -224,7 +260,7 @@ impl Session {
             Some(client) => format!("{}@{site}", self.live.applications().clients[usize::from(client)].client_id),
             None => format!("a client in {site}"),
         };
-        self.rejections.add(&name, why);
+        self.rejections.add(&name, why, 1);
     }
 
     /// Closes a connection, and shows the reason in the timeline.
@@ -250,41 +286,11 @@ impl Session {
     /// Forgets a connection, and returns its client.
     fn remove(&mut self, socket: Socket) -> Option<u16> {
         let connection = self.connections.remove(&socket)?;
+        self.refusals.sockets.remove(&socket);
         self.watchers.tap.push(|| Tapped::Closed(socket));
         let codec = &mut self.watchers.of(self.sites[connection.site].cluster).codec;
         connection.calls.iter().for_each(|(call, _)| codec.abandon(call));
         connection.client
-    }
-
-    /// Encodes the responses that have arrived.
-    fn deliver(&mut self) {
-        for output in self.live.take_output() {
-            match output {
-                ClientOutput::Response(socket, response) => self.on_response(socket, response),
-                ClientOutput::Closed(socket, reason) => {
-                    self.remove(socket);
-                    self.outgoing
-                        .push((socket, if reason == CloseReason::Eof { Outgoing::Close } else { Outgoing::Reset }));
-                }
-            }
-        }
-    }
-
-    fn on_response(&mut self, socket: Socket, response: Response) {
-        let Some(Connection { site, authenticator, calls, responses, .. }) = self.connections.get_mut(&socket) else {
-            return;
-        };
-        self.watchers.tap.push(|| Tapped::Response { socket, response: split_details(response.clone()).0 });
-        responses.push(response);
-        let Some((call, _)) = calls.pop_front_if(|(_, wanted)| responses.len() == *wanted) else { return };
-        let failure = authenticator.failure().filter(|_| calls.is_empty()).map(str::to_owned);
-        match self.watchers.of(self.sites[*site].cluster).codec.respond(call, std::mem::take(responses)) {
-            Ok(frame) => self.outgoing.push((socket, Outgoing::Response(frame))),
-            Err(error) => self.reject(socket, &format!("its response cannot be encoded: {error}")),
-        }
-        if let Some(why) = failure {
-            self.reject(socket, &why);
-        }
     }
 
     /// Removes and returns the events for the real connections, in order.
@@ -347,6 +353,28 @@ impl Session {
         ids
     }
 
+    /// Makes the next batch for a topic of the first cluster fail permanently.
+    pub fn reject_next_batch(&mut self, topic: Option<Topic>) {
+        self.watchers.all[0].codec.reject_next_batch(topic);
+    }
+
+    /// Returns the name of a topic of the first cluster.
+    pub fn topic_name(&self, topic: Topic) -> String {
+        self.watchers.all[0].codec.topic_name(topic)
+    }
+
+    /// Returns whether a fault has been active at any time after `elapsed`, or is scheduled.
+    pub fn has_faults_since(&self, elapsed: Span) -> bool {
+        self.live.active_faults().next().is_some()
+            || self.live.schedule().faults.iter().any(|fault| fault.at >= elapsed)
+    }
+
+    /// Returns the groups that have sent a heartbeat or a commit after `elapsed`.
+    pub fn groups_active_since(&self, elapsed: Span) -> BTreeSet<Group> {
+        let since = self.live.run().start() + elapsed;
+        self.watchers.all.iter().flat_map(|cluster| cluster.codec.groups_active_since(since)).cloned().collect()
+    }
+
     /// Ends all active faults, and returns their ids.
     pub fn heal(&mut self) -> Vec<FaultId> {
         self.live.heal(&mut self.watchers.observer())
@@ -367,7 +395,10 @@ impl Session {
     }
 
     /// Checks whether the clusters have recovered, as far as the faults without a duration allow.
-    pub(crate) fn check_recovery(&self) -> Result<(), Unrecovered> {
+    ///
+    /// # Errors
+    /// They have not.
+    pub fn check_recovery(&self) -> Result<(), Unrecovered> {
         let partitions = self.watchers.all.iter().map(|it| it.timeline.leaders().count() as u64).sum();
         self.watchers.health.check(&self.live, partitions)
     }
@@ -395,7 +426,7 @@ impl Session {
         let backlogs = self.watchers.all.iter().flat_map(|it| it.codec.backlogs()).collect();
         let mut recording = self.live.recording(self.watchers.added_topics(), self.watchers.notes(), backlogs);
         if let Some(applications) = recording.scenario.applications.as_mut().map(Arc::make_mut) {
-            let rejections = self.rejections.all().iter().cloned().map(Annotation::Rejection);
+            let rejections = self.with_stranded_clients().into_all().into_iter().map(Annotation::Rejection);
             applications.journal.splice(..0, rejections.map(|it| (Instant::ZERO, it.into_action())));
         }
         recording
