@@ -9,6 +9,7 @@ mod feed;
 mod ids;
 mod injector;
 mod ledger;
+mod load;
 pub mod outcome;
 pub mod plan;
 pub mod pool;

@@ -22,6 +22,8 @@ pub struct Outcome {
     pub lost: u64,
     /// Extra results for the same input; without an output, extra copies in the logs.
     pub duplicated: u64,
+    /// Records whose result came after that of a later record with the same key; `None` if no two could be compared.
+    pub reordered: Option<u64>,
     /// Records that were still waiting at the end.
     pub unprocessed: u64,
     /// The longest time without progress; `None` if the application did not resume.
@@ -31,11 +33,13 @@ pub struct Outcome {
     pub exits: u64,
     /// The findings, the worst first.
     pub findings: Vec<Finding>,
+    /// Suspicions that rest on silence, and so do not change the status.
+    pub hints: Vec<Finding>,
     /// The events that the audit caused or saw, in order.
     pub events: Vec<Event>,
     /// Limits that the session reached, and features that are not simulated.
     pub notes: Vec<String>,
-    /// The longest time for which an overloaded machine paused the run, if that may have affected the application.
+    /// The time for which the machine was overloaded, if that may have changed the run's times.
     #[serde(rename = "overload_ns")]
     pub overload: Option<Span>,
     /// The instances' logs.

@@ -14,6 +14,7 @@ use faultline_scenario::wan::CUT_AT;
 use faultline_types::id::Topic;
 use faultline_types::time::Span;
 
+use crate::diagnosis::order::REORDERED;
 use crate::outcome::Outcome;
 
 /// Everything that the runs of an audit share.
@@ -53,6 +54,11 @@ impl Settings {
         self.input.as_ref().is_some_and(|input| !input.output_topics.is_empty() || input.output_file.is_some())
     }
 
+    /// Returns the names of topics.
+    pub fn topic_names(&self, topics: &[Topic]) -> Vec<String> {
+        topics.iter().map(|topic| self.cluster.scenario.workload.topic_name(*topic)).collect()
+    }
+
     pub(crate) fn site_name(&self, site: SiteId) -> &str {
         self.cluster.scenario.topology.site_name(site)
     }
@@ -61,8 +67,10 @@ impl Settings {
 /// Numbered input records, and the places where they must arrive.
 #[derive(Clone, Debug)]
 pub struct Input {
-    /// The topic to write.
-    pub topic: Topic,
+    /// The topics to write. Without a `command`, there is exactly one.
+    pub topics: Vec<Topic>,
+    /// A shell command that writes the records.
+    pub command: Option<String>,
     /// Records per second; at least 1.
     pub rate: u32,
     /// A record's value, in which `{id}` is replaced.
@@ -116,6 +124,8 @@ pub enum Failure {
     /// The application's writes get no response, while input and commits continue. A failure of the cluster usually
     /// stops the input too, so that the application has nothing to write.
     WritesStalled,
+    /// One batch for each topic that the application writes fails with a permanent error.
+    WritesRejected,
     /// A failure of one instance.
     Instance(InstanceFailure),
     /// The application's first start, with input already waiting.
@@ -152,11 +162,14 @@ impl Case {
     pub fn exemption(&self, baseline: &Outcome) -> Option<&'static str> {
         use InstanceFailure::{KilledAfterCommit, KilledBeforeCommit};
         match self.failure {
-            _ if baseline.status == Status::Fail => Some("the baseline failed"),
+            // An application that does not keep the order can still be tested for losses.
+            _ if baseline.findings.iter().any(|finding| finding.status == Status::Fail && finding.id != REORDERED) => {
+                Some("the baseline failed")
+            }
             Failure::Instance(KilledBeforeCommit | KilledAfterCommit) if !baseline.may_commit => {
                 Some("the application neither reads nor uses transactions")
             }
-            Failure::LeaderIsolated | Failure::WritesStalled if !baseline.has_written => {
+            Failure::LeaderIsolated | Failure::WritesStalled | Failure::WritesRejected if !baseline.has_written => {
                 Some("the application writes no records")
             }
             _ => None,
@@ -193,6 +206,10 @@ pub fn cases(cluster: &Scenario, settings: &Settings) -> Vec<Case> {
     cases.push(Case { name: "leader isolated".to_owned(), failure: Failure::LeaderIsolated });
     if settings.input.is_some() {
         cases.push(Case { name: "writes stalled".to_owned(), failure: Failure::WritesStalled });
+    }
+    // Only a check of the results shows whether a rejected record was written again.
+    if settings.verify.is_some() || settings.input.as_ref().is_some_and(|input| !input.output_topics.is_empty()) {
+        cases.push(Case { name: "writes rejected".to_owned(), failure: Failure::WritesRejected });
     }
     for (name, failure) in [
         ("instance killed", InstanceFailure::Killed),

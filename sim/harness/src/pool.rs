@@ -1,7 +1,7 @@
 //! Runs cases side by side.
 //!
 //! A run mostly waits, so the number of cores is no limit. An overloaded machine would cause timeouts that no failure
-//! explains, so the next run starts only while the earlier ones leave processor time and memory.
+//! explains, so the next run starts only while the earlier ones and other programs leave processor time and memory.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,6 +11,7 @@ use std::time::Duration;
 use faultline_campaigns::audit::failure::Kind;
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
+use crate::load;
 use crate::outcome::Outcome;
 use crate::plan::{Case, Failure, Settings};
 use crate::run::run;
@@ -19,6 +20,8 @@ use crate::run::run;
 const STAGGER: Duration = Duration::from_millis(700);
 /// Percentage of all cores above which no run is added.
 const MAX_LOAD: f32 = 70.0;
+/// Number of runs per core on an overloaded machine. With one run at a time, an audit would take an hour.
+const RUNS_PER_BUSY_CORE: usize = 2;
 
 /// Runs `cases`, and returns their outcomes in the same order. `jobs` fixes the number of simultaneous runs.
 ///
@@ -61,6 +64,11 @@ pub fn run_all(
 
 /// Returns whether the machine can take another run like the `running` ones.
 fn has_room(system: &mut System, running: usize) -> bool {
+    let cores = load::cores();
+    if running >= RUNS_PER_BUSY_CORE * cores && load::is_overloaded() {
+        return false;
+    }
+
     let wanted = ProcessRefreshKind::nothing().with_cpu().with_memory().without_tasks();
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, wanted);
     system.refresh_memory();
@@ -68,7 +76,6 @@ fn has_room(system: &mut System, running: usize) -> bool {
     let all = system.processes();
     let ancestors = |pid: Pid| std::iter::successors(Some(pid), |pid| all.get(pid)?.parent()).take(all.len());
     let family = || all.values().filter(|process| ancestors(process.pid()).any(|pid| pid == own));
-    let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let load = family().map(|process| process.cpu_usage()).sum::<f32>() / cores as f32;
     let used: u64 = family().map(|process| process.memory()).sum();
     let in_container = system.cgroup_limits().map_or(u64::MAX, |it| it.total_memory.saturating_sub(it.rss));

@@ -42,7 +42,7 @@ impl Trace {
 pub(crate) struct Progress(pub(crate) Vec<Trace>);
 
 impl Progress {
-    /// Follows the records, of which the feed's were `created` at the given times. If a partition was first fetched
+    /// Follows the records, of which the built-in feed's were `created` at the given times. If a partition was first fetched
     /// before `free_start`, the records before that position are left out.
     pub(crate) fn measure(
         settings: &Settings,
@@ -51,13 +51,13 @@ impl Progress {
         created: &[Span],
         free_start: Span,
     ) -> Self {
-        let input = settings.input.as_ref().map(|input| input.topic);
+        let inputs = settings.input.as_ref().map_or(&[][..], |input| &input.topics);
         let with_commits: BTreeSet<Topic> = ledger.committed.keys().map(|partition| partition.topic).collect();
         let others =
-            with_commits.iter().copied().filter(|it| Some(*it) != input && is_in_use(*it, ledger, incarnations));
+            with_commits.iter().copied().filter(|it| !inputs.contains(it) && is_in_use(*it, ledger, incarnations));
         let mut traces = Vec::new();
-        for partition in input.into_iter().chain(others).flat_map(|topic| ledger.logs.partitions(topic)) {
-            let is_input = Some(partition.topic) == input;
+        for partition in inputs.iter().copied().chain(others).flat_map(|topic| ledger.logs.partitions(topic)) {
+            let is_input = inputs.contains(&partition.topic);
             let start = ledger.processes.values().filter_map(|it| it.starts.get(&partition)).min_by_key(|it| it.at);
             let first = start.filter(|start| !is_input || start.at < free_start).map_or(0, |start| start.offset);
             let committed = match with_commits.contains(&partition.topic) {
@@ -67,8 +67,16 @@ impl Progress {
             let mut own = Vec::new();
             for entry in ledger.logs.read(partition).into_iter().filter(|entry| entry.offset >= first) {
                 let State::Visible(since) = entry.state else { continue };
-                let number = ledger.inputs.get(&entry.value).copied();
-                let created = number.map_or(since, |number| created[number]);
+                let number = ledger.inputs.get(&entry.value).map(|fed| fed.number);
+                // The feed's records without an id, such as a table's, need no result.
+                if is_input
+                    && number.is_none()
+                    && !ledger.inputs.is_empty()
+                    && !ledger.writes.contains_key(&entry.value)
+                {
+                    continue;
+                }
+                let created = number.and_then(|number| created.get(number).copied()).unwrap_or(since);
                 own.push(Trace {
                     number,
                     partition,
@@ -110,9 +118,15 @@ impl Progress {
             }
         }
         // After an unclean election the input itself may have duplicates.
-        let mut copies: BTreeMap<usize, u64> = BTreeMap::new();
-        self.0
-            .retain(|trace| trace.number.is_none_or(|it| *copies.entry(it).and_modify(|n| *n += 1).or_insert(1) == 1));
+        // A join has the same id in several topics, and one result for all.
+        let mut copies: BTreeMap<usize, BTreeMap<Topic, u64>> = BTreeMap::new();
+        self.0.retain(|trace| {
+            let Some(number) = trace.number else { return true };
+            let by_topic = copies.entry(number).or_default();
+            let is_first = by_topic.is_empty();
+            *by_topic.entry(trace.partition.topic).or_default() += 1;
+            is_first
+        });
         // The partitions in which all joint topics have begun, or should have.
         let mut started = BTreeSet::new();
         for trace in &mut self.0 {
@@ -138,7 +152,7 @@ impl Progress {
                 is_shared && ledger.slowest_group(trace.partition).is_some_and(|(_, offset)| offset <= trace.offset);
             let counts = outputs.iter().map(|topic| visible().filter(|(of, _)| of == topic).count() as u64);
             let most = counts.chain(lines.map(|(_, count)| *count)).max().unwrap_or(0);
-            trace.duplicates = most.saturating_sub(copies[&number]);
+            trace.duplicates = most.saturating_sub(copies[&number].values().product());
             trace.done = done.filter(|_| !is_awaited);
         }
     }

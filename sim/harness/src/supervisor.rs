@@ -79,17 +79,16 @@ pub(crate) fn log_path(directory: &Path, instance: usize) -> PathBuf {
 }
 
 impl<'a> Supervisor<'a> {
-    /// Creates a supervisor that starts an instance on each of `endpoints` at the time `start`.
+    /// Creates a supervisor that starts an instance on each of `endpoints`.
     pub(crate) fn new(
         settings: &'a Settings,
         addresses: Addresses,
         directory: PathBuf,
         endpoints: impl Iterator<Item = Endpoint>,
-        start: Span,
         may_finish: bool,
     ) -> Self {
         let instances =
-            endpoints.map(|endpoint| Instance { endpoint, state: State::StartsAt(start), exits: 0 }).collect();
+            endpoints.map(|endpoint| Instance { endpoint, state: State::StartsAt(Span::ZERO), exits: 0 }).collect();
         let (incarnations, events) = Default::default();
         Self { settings, addresses, directory, instances, may_finish, is_stopping: false, incarnations, events }
     }
@@ -115,6 +114,14 @@ impl<'a> Supervisor<'a> {
     /// Returns the most exits that one instance has caused.
     pub(crate) fn most_exits(&self) -> u64 {
         self.instances.iter().map(|instance| instance.exits).max().unwrap_or(0)
+    }
+
+    /// Postpones the first start.
+    pub(crate) fn hold_until(&mut self, start: Span) {
+        assert!(self.incarnations.is_empty(), "an instance has started");
+        for instance in &mut self.instances {
+            instance.state = State::StartsAt(start);
+        }
     }
 
     /// Starts the instances that are due, and notices those that have exited.
@@ -144,7 +151,7 @@ impl<'a> Supervisor<'a> {
         let endpoint = self.instances[instance].endpoint;
         let mut command = Command::new(&self.settings.program);
         command.args(&self.settings.arguments).env("FAULTLINE_INSTANCE", instance.to_string());
-        let tree = self.spawn(&mut command, endpoint, &log_path(&self.directory, instance))?;
+        let tree = self.spawn(&mut command, Stdio::null(), endpoint, &log_path(&self.directory, instance))?;
         self.instances[instance].state =
             State::Running { tree, incarnation: self.incarnations.len(), terminated: None };
         self.incarnations.push(Incarnation { instance, endpoint, started: now, ended: None });
@@ -153,10 +160,16 @@ impl<'a> Supervisor<'a> {
     }
 
     /// Starts a command with the run's environment, and appends its output to `log`.
-    pub(crate) fn spawn(&self, command: &mut Command, endpoint: Endpoint, log: &Path) -> io::Result<ProcessTree> {
+    pub(crate) fn spawn(
+        &self,
+        command: &mut Command,
+        input: Stdio,
+        endpoint: Endpoint,
+        log: &Path,
+    ) -> io::Result<ProcessTree> {
         let log = File::options().create(true).append(true).open(log).map_err(at(log))?;
         let own = &self.addresses.sites[endpoint];
-        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
+        command.stdin(input).stdout(log.try_clone()?).stderr(log);
         command.envs(self.settings.environment.iter().cloned());
         command.env("KAFKA_BOOTSTRAP_SERVERS", &own.bootstrap_servers).env("FAULTLINE_SITE", &own.site);
         command

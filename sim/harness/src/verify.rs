@@ -2,7 +2,7 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitStatus};
+use std::process::{Command, ExitStatus, Stdio};
 
 use faultline_record::file::write_whole;
 use faultline_types::time::Span;
@@ -53,7 +53,11 @@ impl Check {
         let ids: String = numbers.map(|number| format!("{}\n", id(number))).collect();
         write_whole(&directory.join("input.txt"), ids.as_bytes()).map_err(io::Error::other)?;
         let log = directory.join("verify.log");
-        Ok(Self { tree: supervisor.spawn(Command::new("sh").args(["-c", script]), endpoint, &log)?, log, deadline })
+        Ok(Self {
+            tree: supervisor.spawn(Command::new("sh").args(["-c", script]), Stdio::null(), endpoint, &log)?,
+            log,
+            deadline,
+        })
     }
 
     /// Returns the result once the check has ended or timed out.

@@ -1,8 +1,11 @@
 """Turns each record of `orders` into one in `invoices`: service.py VARIANT.
 
-`at-least-once`, `exactly-once` and `two-of-each` (outputs and groups) are correct. Every other variant has one mistake.
+`at-least-once`, `exactly-once`, `two-of-each` (outputs and groups), `dead-letters`, `standby` and `checkpoints` are
+correct. Every other variant has one mistake. The clients keep their default timeouts and retries.
 """
 
+import fcntl
+import json
 import os
 import signal
 import sys
@@ -11,24 +14,16 @@ import time
 from pathlib import Path
 from typing import Any
 
-from confluent_kafka import Consumer, KafkaError, Message, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 
 VARIANT = sys.argv[1]
-IS_TRANSACTIONAL = VARIANT in ("exactly-once", "offsets-outside")
-SHORT_TIMEOUT = {"message.timeout.ms": 2000, "enable.idempotence": False}
-PRODUCER_MISTAKES: dict[str, dict[str, Any]] = {
-    "acks-1": {"acks": 1, "enable.idempotence": False},
-    "no-flush": {"linger.ms": 1000},
-    "expire": SHORT_TIMEOUT,
-    "producer-dies": SHORT_TIMEOUT,
-    "resend": SHORT_TIMEOUT,
-    "crash": SHORT_TIMEOUT,
-    "marks-first": SHORT_TIMEOUT,
-}
+IS_TRANSACTIONAL = VARIANT in ("exactly-once", "offsets-outside", "no-rewind")
+STATE = Path(os.environ["FAULTLINE_RUN_DIR"])
+CHECKPOINT_INTERVAL_S = 10
 
 
 def is_new(order: Message) -> bool:
-    mark = Path(os.environ["FAULTLINE_RUN_DIR"], f"seen-{order.partition()}-{order.offset()}")
+    mark = STATE / f"seen-{order.partition()}-{order.offset()}"
     was_marked = mark.exists()
     mark.touch()
     return not was_marked
@@ -37,26 +32,21 @@ def is_new(order: Message) -> bool:
 class Service:
     def __init__(self) -> None:
         servers = os.environ["KAFKA_BOOTSTRAP_SERVERS"]
-        common: dict[str, Any] = {
-            "bootstrap.servers": servers.split(",")[0] if VARIANT == "one-bootstrap" else servers,
-            "socket.connection.setup.timeout.ms": 2000,
-            "socket.timeout.ms": 5000,
-            "reconnect.backoff.max.ms": 1000,
-        }
-        producing = {**common, "enable.idempotence": True, **PRODUCER_MISTAKES.get(VARIANT, {})}
+        common: dict[str, Any] = {"bootstrap.servers": servers.split(",")[0] if VARIANT == "one-bootstrap" else servers}
+        producing = {**common, "acks": 1} if VARIANT == "acks-1" else {**common, "enable.idempotence": True}
         if IS_TRANSACTIONAL:
             producing["transactional.id"] = "billing-" + os.environ["FAULTLINE_INSTANCE"]
         self.producer = Producer(producing)
-        self.mailer = Producer({**common, **SHORT_TIMEOUT}) if VARIANT == "second-output-expires" else self.producer
         self.consuming = {
             **common,
             "group.id": f"billing-{os.getpid()}" if VARIANT == "random-group" else "billing",
-            "session.timeout.ms": 6000,
-            "heartbeat.interval.ms": 1000,
             "auto.offset.reset": "latest" if VARIANT == "latest" else "earliest",
             "enable.auto.commit": VARIANT in ("no-flush", "auto-commit"),
         }
+        if VARIANT == "read-uncommitted":
+            self.consuming["isolation.level"] = "read_uncommitted"
         self.consumer = Consumer(self.consuming)
+        self.saved = time.monotonic()
         self.was_slow = False
         self.has_failed = False
         self.stopping = threading.Event()
@@ -65,14 +55,23 @@ class Service:
         signal.signal(signal.SIGTERM, lambda *_: self.stopping.set())
         if IS_TRANSACTIONAL:
             self.producer.init_transactions()
-        self.consumer.subscribe(["orders"])
+        if VARIANT == "checkpoints":
+            saved = json.loads((STATE / "offsets").read_text()) if (STATE / "offsets").exists() else [0, 0, 0]
+            self.consumer.assign([TopicPartition("orders", number, offset) for number, offset in enumerate(saved)])
+        else:
+            self.consumer.subscribe(["orders"])
         if VARIANT in ("two-of-each", "second-group-stops", "second-group-latest"):
             threading.Thread(target=self.count_orders, daemon=True).start()
         while not self.stopping.is_set():
             orders = [it for it in self.consumer.consume(500, 0.5) if not it.error()]
             began = time.monotonic()
-            if orders:
-                self.process(orders)
+            try:
+                if orders:
+                    self.process(orders[::-1] if VARIANT == "reorders" else orders)
+            except KafkaException:
+                if VARIANT != "no-rewind":
+                    raise
+                self.producer.abort_transaction()
             if time.monotonic() - began > 5:
                 self.on_slow_batch()
         self.consumer.close()
@@ -95,34 +94,49 @@ class Service:
         if VARIANT == "marks-first":
             orders = [order for order in orders if is_new(order)]
         for order in orders:
-            self.send(b"invoice for " + (order.value() or b""))
-            if VARIANT in ("two-of-each", "second-output-expires"):
-                self.mailer.produce("letters", order.value())
+            self.send(order)
+            if VARIANT == "two-of-each":
+                self.producer.produce("letters", order.value(), on_delivery=self.on_delivery)
+            elif VARIANT == "second-output-unchecked":
+                self.producer.produce("letters", order.value())
         if VARIANT in ("no-flush", "auto-commit"):
             return
+        if VARIANT in ("resend", "crash") and self.producer.flush(5) > 0:
+            if VARIANT == "crash":
+                sys.exit("invoices are slow")
+            self.send(orders[0])
         self.producer.flush()
-        self.mailer.flush()
-        if self.has_failed and VARIANT in ("crash", "marks-first"):
+        if self.has_failed and VARIANT not in ("unchecked", "producer-dies", "no-rewind"):
             sys.exit("cannot write invoices")
-        if VARIANT == "exactly-once":
-            offsets = self.consumer.position(self.consumer.assignment())
+        self.commit()
+
+    def commit(self) -> None:
+        offsets = self.consumer.position(self.consumer.assignment())
+        if VARIANT in ("exactly-once", "no-rewind"):
             self.producer.send_offsets_to_transaction(offsets, self.consumer.consumer_group_metadata())
         if IS_TRANSACTIONAL:
             self.producer.commit_transaction()
-        if VARIANT not in ("exactly-once", "never-commits", "commit-first", "commit-first-to-file"):
+        if VARIANT == "checkpoints":
+            if time.monotonic() > self.saved + CHECKPOINT_INTERVAL_S:
+                (STATE / "offsets.new").write_text(json.dumps([position.offset for position in offsets]))
+                (STATE / "offsets.new").replace(STATE / "offsets")
+                self.saved = time.monotonic()
+        elif VARIANT not in ("exactly-once", "no-rewind", "never-commits", "commit-first", "commit-first-to-file"):
             self.consumer.commit()
 
-    def send(self, invoice: bytes) -> None:
+    def send(self, order: Message) -> None:
+        invoice = b"invoice for " + (order.value() or b"")
         if VARIANT.endswith("to-file"):
-            with Path(os.environ["FAULTLINE_RUN_DIR"], "invoices.txt").open("ab") as file:
+            with (STATE / "invoices.txt").open("ab") as file:
                 file.write(invoice + b"\n")
         elif not (self.has_failed and VARIANT == "producer-dies"):
-            self.producer.produce("invoices", invoice, on_delivery=self.on_delivery)
+            self.producer.produce("invoices", invoice, order.key(), on_delivery=self.on_delivery)
 
     def on_delivery(self, error: KafkaError | None, invoice: Message) -> None:
-        self.has_failed |= error is not None
-        if error and VARIANT == "resend":
-            self.send(invoice.value() or b"")
+        if error and VARIANT == "dead-letters" and invoice.topic() == "invoices":
+            self.producer.produce("letters", invoice.value(), on_delivery=self.on_delivery)
+        elif error:
+            self.has_failed = True
 
     def on_slow_batch(self) -> None:
         self.was_slow = True
@@ -136,4 +150,6 @@ class Service:
 
 
 if __name__ == "__main__":
+    if VARIANT == "standby":
+        fcntl.flock(os.open(STATE / "lock", os.O_CREAT), fcntl.LOCK_EX)
     Service().run()

@@ -58,7 +58,7 @@ pub struct AuditArgs {
         help_heading = "Goal"
     )]
     pub survive: Vec<Kind>,
-    /// Maximum time until writes resume. An application that exceeds it is DEGRADED, or fails if you set it.
+    /// Maximum time until writes resume. Unless you set it, an application gets 75s, and is only DEGRADED beyond that.
     #[arg(long, value_name = "SPAN", default_value = "60s", value_parser = gate::span, help_heading = "Goal")]
     pub max_outage: Span,
     /// Maximum number of acknowledged records that may be lost.

@@ -10,7 +10,7 @@ impl Diagnosis<'_> {
     pub(super) fn check(&mut self) {
         let Some(Checked { status, last_line, counts }) = &self.run.checked else { return };
         let unexplained = counts.missing.saturating_sub(self.outcome.lost + self.outcome.unprocessed);
-        if unexplained > 0 && self.run.stuck.is_none() {
+        if unexplained > 0 && (self.run.stuck.is_none() || !self.has_failed()) {
             let why = self.lost_in_application(counts);
             self.outcome.lost += unexplained;
             self.add(self.status_of_loss(), format!("{} lost", many(unexplained, "record")), why);
@@ -49,6 +49,13 @@ impl Diagnosis<'_> {
     /// Explains records that the check misses although the cluster did not lose them.
     fn lost_in_application(&self, counts: &Counts) -> Explanation {
         let run = self.run;
+        if !run.ledger.rejected_topics.is_empty() {
+            return Explanation::new(
+                "rejected-results",
+                "The check misses them after a broker rejected writes permanently.",
+            )
+            .with_fix("Check the result of each send, and then retry, exit or write a dead letter.");
+        }
         let written = self.outcome.records;
         if let Some(expected) = counts.expected.filter(|expected| run.feed.is_none() && *expected > written) {
             let cause = format!("The brokers acknowledged {} of {}.", grouped(written), many(expected, "record"));

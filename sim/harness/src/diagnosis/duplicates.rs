@@ -1,8 +1,11 @@
 //! Explains duplicates. Those that at-least-once delivery implies pass, unless the application promises more.
 
+use std::collections::BTreeSet;
+
 use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::many;
 use faultline_report::report::answer::Status;
+use faultline_types::id::Topic;
 use faultline_types::time::Span;
 
 use super::{Diagnosis, Explanation};
@@ -36,6 +39,34 @@ impl Diagnosis<'_> {
                 None => status,
             };
             self.add(status, many(count, "duplicate"), why);
+        }
+    }
+
+    /// Finds the results of input that was aborted, and not written again.
+    pub(super) fn aborted_input(&mut self) {
+        let ledger = &self.run.ledger;
+        let Some(input) = &self.run.settings.input else { return };
+        let entries = |topics: &[Topic]| {
+            Vec::from_iter(
+                topics.iter().flat_map(|topic| ledger.logs.partitions(*topic)).flat_map(|id| ledger.logs.read(id)),
+            )
+        };
+        let (mut aborted, mut valid) = (BTreeSet::new(), BTreeSet::new());
+        for entry in entries(&input.topics) {
+            let numbers = if entry.state == State::Aborted { &mut aborted } else { &mut valid };
+            numbers.extend(ledger.inputs.get(&entry.value).map(|fed| fed.number));
+        }
+        let mut processed = BTreeSet::from_iter(&ledger.line_order);
+        for entry in entries(&input.output_topics).into_iter().filter(|entry| matches!(entry.state, State::Visible(_)))
+        {
+            processed.extend(ledger.writes.get(&entry.value).into_iter().flat_map(|write| &write.numbers));
+        }
+
+        let count = aborted.difference(&valid).filter(|number| processed.contains(number)).count() as u64;
+        if count > 0 {
+            let why = Explanation::new("aborted-input", "The feed aborted their transactions, but they have results.");
+            let effect = format!("{} processed", many(count, "aborted record"));
+            self.add(Status::Fail, effect, why.with_fix("Set isolation.level=read_committed."));
         }
     }
 
@@ -136,8 +167,9 @@ impl Diagnosis<'_> {
             let fix = "Keep the same group.id across restarts, and do not seek to the beginning.";
             return Some(Explanation::new("offsets-ignored", cause).with_fix(fix));
         }
-        let cause = "The application never committed an offset, so a new process read everything again.";
-        let why = Explanation::new("never-commits", cause).with_fix("Commit offsets after processing.");
+        let cause = "The application never committed an offset, and a new process read everything again.";
+        let why = Explanation::new("never-commits", cause)
+            .with_fix("Commit offsets after processing, or save them at least once a minute.");
         let has_committed = ledger.processes.get(&first)?.last_commit_attempt.is_some() || again.committed.is_some();
         (!has_committed && again.offset == 0 && !ledger.groups.is_empty()
             || ledger.committed.is_empty() && again.offset == 0)

@@ -26,13 +26,17 @@ impl Diagnosis<'_> {
         let run = self.run;
         let cutoff = run.cutoff.unwrap_or_default();
         self.outcome.records = match &run.feed {
-            Some(_) => self.progress.0.iter().filter(|it| it.number.is_some() && it.created <= cutoff).count() as u64,
+            Some(_) => {
+                // The user's command may write no ids at all.
+                let counted =
+                    self.progress.0.iter().filter(|trace| trace.number.is_some() || run.ledger.inputs.is_empty());
+                counted.filter(|trace| trace.created <= cutoff).count() as u64
+            }
             None => self.own_clients().map(|client| client.acknowledged).sum(),
         };
         if start::has_no_ids(run) {
             self.outcome.tested = false;
-            let why =
-                Explanation::new("no-ids", "No result has an input record's id in its key or value, as decimal text.");
+            let why = Explanation::new("no-ids", "No result has an input record's id in its key, value or headers.");
             return self.add(Status::Fail, "not tested", why.with_fix("Replace --output-topic with --verify."));
         }
         let mut groups: Vec<(Explanation, u64, &Trace)> = Vec::new();
@@ -102,8 +106,11 @@ impl Diagnosis<'_> {
             let fix = "Set auto.offset.reset=earliest in every group.";
             return Some(Explanation::new("offset-reset", cause).with_fix(fix));
         }
-        if trace.results.iter().any(|(topic, ..)| !trace.has_result_in(*topic)) {
-            let cause = "Their results are only in aborted transactions, but the group's offsets moved past them.";
+        // An abort also discards the results that had not left the producer.
+        let has_aborted =
+            ledger.processes.get(&delivery.incarnation).is_some_and(|process| process.last_abort >= Some(delivery.at));
+        if has_aborted || trace.results.iter().any(|(topic, ..)| !trace.has_result_in(*topic)) {
+            let cause = "The transaction with their results was aborted, but the group's offsets moved past them.";
             let fix = "Send the offsets within the transaction, and rewind the consumer to the committed offsets after an abort.";
             return Some(Explanation::new("aborted-results", cause).with_fix(fix));
         }
@@ -114,6 +121,13 @@ impl Diagnosis<'_> {
             && let Some(why) = self.ignored_redelivery(trace, delivery.incarnation, cutoff)
         {
             return Some(why);
+        }
+        if last_write.is_none() && ledger.rejected.contains(&number) {
+            let cause =
+                "A broker rejected their results with a permanent error, but the application moved past their offsets.";
+            let fix = "Check the result of each send before committing, and then retry, exit or write a dead letter. Name a \
+                       dead-letter topic with another --output-topic.";
+            return Some(Explanation::new("rejected-results", cause).with_fix(fix));
         }
         if let Some(write) = last_write {
             return Some(self.failed_write(write));

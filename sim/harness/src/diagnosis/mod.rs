@@ -4,6 +4,7 @@
 mod check;
 mod duplicates;
 mod losses;
+pub(crate) mod order;
 mod resume;
 mod session;
 pub(crate) mod stalls;
@@ -17,7 +18,6 @@ use faultline_analysis::timeline::{about, many};
 use faultline_gateway::verdict::Verdict;
 use faultline_report::report::answer::Status;
 use faultline_report::result::RunResult;
-use faultline_types::time::Span;
 
 use crate::injector::Window;
 use crate::outcome::{Finding, Log, Outcome};
@@ -29,8 +29,6 @@ use crate::text_file::last_lines;
 
 /// Number of a log's last lines that a report quotes.
 const QUOTED_LINES: usize = 12;
-/// A pause of the simulation that can make a client's shortest common timeouts expire.
-const OVERLOAD: Span = Span::from_secs(2);
 
 /// A cause without its effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,7 +63,8 @@ struct Diagnosis<'a> {
 pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: PathBuf) -> io::Result<Outcome> {
     let log = |instance| {
         let path = log_path(&run.directory, instance);
-        Ok(Log { tail: last_lines(&path, QUOTED_LINES)?, path })
+        // An instance that waited for a backlog may never have started.
+        Ok(Log { tail: if path.exists() { last_lines(&path, QUOTED_LINES)? } else { Vec::new() }, path })
     };
     let instances = run.settings.instances.len();
     let finished = run.supervisor.incarnations.iter().filter(|it| matches!(it.ended, Some((_, End::Finished))));
@@ -81,10 +80,12 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
         unprocessed: 0,
         resume: None,
         exits: 0,
+        reordered: None,
         findings: Vec::new(),
+        hints: Vec::new(),
         events: run.supervisor.events.clone(),
         notes,
-        overload: Some(run.longest_gap).filter(|gap| *gap >= OVERLOAD),
+        overload: run.overload.notable(),
         logs: (0..instances).map(log).collect::<io::Result<_>>()?,
         replay,
         has_finished: finished.count() == instances,
@@ -96,9 +97,14 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
     let mut diagnosis =
         Diagnosis { run, result: &verdict.report.result, has_resumed: true, progress: &progress, window, outcome };
     diagnosis.violations();
-    if diagnosis.outcome.tested {
+    if let Some(why) = diagnosis.feed_failure() {
+        diagnosis.outcome.tested = false;
+        diagnosis.add(Status::Fail, "not tested", why);
+    } else if diagnosis.outcome.tested {
         diagnosis.missing_records();
         diagnosis.duplicates();
+        diagnosis.aborted_input();
+        diagnosis.order();
         diagnosis.exits();
         diagnosis.clients();
         diagnosis.job();
@@ -116,6 +122,10 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
 impl Diagnosis<'_> {
     fn add(&mut self, status: Status, effect: impl Into<String>, Explanation { id, cause, fix }: Explanation) {
         self.outcome.findings.push(Finding { id, status, effect: effect.into(), cause, fix });
+    }
+
+    fn hint(&mut self, effect: impl Into<String>, Explanation { id, cause, fix }: Explanation) {
+        self.outcome.hints.push(Finding { id, status: Status::Pass, effect: effect.into(), cause, fix });
     }
 
     fn has_failed(&self) -> bool {
@@ -145,7 +155,7 @@ impl Diagnosis<'_> {
                 None => Explanation::new("silent-producer", cause),
             };
             self.has_resumed = false;
-            self.add(Status::Fail, "the application did not resume writing", why);
+            self.hint("the application did not resume writing", why);
         }
     }
 
@@ -168,10 +178,12 @@ impl Diagnosis<'_> {
                 "exit",
                 format!("Instance {instance} exited ({status}) {when}.{}", last_words(message)),
             );
-            // Exiting is one way to recover, if a check shows that it loses nothing.
-            let is_checked = settings.has_output() || settings.verify.is_some();
-            let status =
-                if is_checked && !matches!(case.failure, Failure::None) { Status::Degraded } else { Status::Fail };
+            let status = match case.failure {
+                Failure::None => Status::Fail,
+                // Exiting is a proper answer to a permanent error.
+                Failure::WritesRejected => Status::Pass,
+                _ => Status::Degraded,
+            };
             self.add(status, format!("the application exited {}", times(self.outcome.exits)), why.with_fix(fix));
         }
         if let Some((instance, _)) =

@@ -32,7 +32,11 @@ impl Diagnosis<'_> {
 
     /// Returns the number of acknowledged records that the cluster lost and that no comparison accounts for.
     pub(super) fn lost_in_cluster(&self) -> u64 {
-        let all = self.result.impact.lost_records();
+        // The user's own producer may lose input through its settings, which is not the application's fault.
+        let all = match self.run.feed_command() {
+            Some(_) => self.own_clients().map(|client| client.lost).sum(),
+            None => self.result.impact.lost_records(),
+        };
         match self.run.settings.has_output() && self.outcome.lost > 0 {
             true => all.saturating_sub(self.own_clients().map(|client| client.lost).sum()),
             false => all,
@@ -55,17 +59,30 @@ impl Diagnosis<'_> {
             return;
         }
         let has_restarted = self.run.supervisor.incarnations.len() > self.run.settings.instances.len();
-        for finding in self.result.review.findings.iter().filter(|finding| finding.degrades) {
+        for finding in &self.result.review.findings {
+            let why = Explanation { id: finding.kind.word(), ..Explanation::from(&finding.cause) };
+            if !finding.degrades {
+                let is_silent =
+                    finding.kind == FindingKind::SilentProducer && !has_restarted && self.run.stuck.is_none();
+                if is_silent || finding.kind == FindingKind::ExpiredRecords {
+                    self.hint(&finding.text, why);
+                }
+                continue;
+            }
             let records = finding.records.unwrap_or(0);
             let status = match finding.kind {
-                FindingKind::ExpiredRecords | FindingKind::SkippedStart => {
+                FindingKind::SkippedStart => {
                     self.outcome.lost += records;
                     self.status_of_loss()
                 }
                 FindingKind::NoCommits => Status::Fail,
                 FindingKind::SingleBootstrap => Status::Degraded,
                 // A restart may replace a client with one that the session cannot relate to it.
-                _ if self.run.stuck.is_some() || has_restarted && !self.is_of_last_start(finding) => continue,
+                _ if self.run.stuck.is_some() && self.has_failed()
+                    || has_restarted && !self.is_of_last_start(finding) =>
+                {
+                    continue;
+                }
                 FindingKind::SilentProducer | FindingKind::StoppedConsumer => {
                     self.outcome.unprocessed += records;
                     self.has_resumed = false;
@@ -77,13 +94,9 @@ impl Diagnosis<'_> {
                 }
                 _ => continue,
             };
-            self.add(
-                status,
-                &finding.text,
-                Explanation { id: finding.kind.word(), ..Explanation::from(&finding.cause) },
-            );
+            self.add(status, &finding.text, why);
         }
-        let has_waited = self.run.stuck.is_none() && !self.has_failed() && !has_restarted;
+        let has_waited = !self.has_failed() && !has_restarted;
         let unacknowledged: u64 = self.own_clients().map(|client| client.unacknowledged).sum();
         if let Some(why) =
             self.cause_of(&[Symptom::FailedSends], Span::ZERO).filter(|_| has_waited && unacknowledged > 0)

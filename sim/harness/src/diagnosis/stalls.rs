@@ -24,7 +24,13 @@ const WAITING: &str = "waiting-for-kafka";
 /// Describes the current state of an application that has not processed the `missing` records.
 pub(crate) fn explain(run: &Run, session: &Session, missing: &[&Trace]) -> Explanation {
     let now = session.elapsed();
-    if let Some(why) = crash_loop(run, now).or_else(|| no_connection(run, session)) {
+    if let Some(why) = crash_loop(run, now) {
+        return why;
+    }
+    // Next to a connected instance, a silent one may be a standby.
+    if run.supervisor.running().all(|(index, _)| !run.ledger.processes.contains_key(&index))
+        && let Some(why) = no_connection(run, session)
+    {
         return why;
     }
     if missing.iter().flat_map(|trace| &trace.results).any(|(.., state)| *state == State::Unstable) {
@@ -94,9 +100,12 @@ fn crash_loop(run: &Run, now: Span) -> Option<Explanation> {
     (exits > 1 && now < *at + SILENCE * 6).then(|| Explanation::new("crash-loop", cause))
 }
 
-fn no_connection(run: &Run, session: &Session) -> Option<Explanation> {
+/// Describes a restarted instance that has sent no request.
+pub(crate) fn no_connection(run: &Run, session: &Session) -> Option<Explanation> {
     let Run { supervisor, ledger, settings, .. } = run;
-    let (_, silent) = supervisor.running().find(|(index, _)| !ledger.processes.contains_key(index))?;
+    let (_, silent) = supervisor
+        .running()
+        .find(|(index, _)| *index >= settings.instances.len() && !ledger.processes.contains_key(index))?;
     let is_open = |broker| session.reachability(silent.endpoint, broker) == Reachability::Open;
     let open = settings.cluster.scenario.cluster.kafka.initial_brokers().filter(|broker| is_open(broker.id)).count();
     let waited = about(session.elapsed() - silent.started);
@@ -110,7 +119,7 @@ fn no_connection(run: &Run, session: &Session) -> Option<Explanation> {
                 .with_fix("List brokers of every site in bootstrap.servers.")
         }
         _ => Explanation::new("no-connection", cause)
-            .with_fix("Read its log. It may wait for a lock that a crash left behind."),
+            .with_fix("Unless it is a standby, read its log. It may wait for a lock that a crash left behind."),
     })
 }
 
@@ -199,12 +208,18 @@ impl Diagnosis<'_> {
                 why,
             );
         }
+        if let Some(why) = run.silent_instance.clone().filter(|why| run.stuck.as_ref() != Some(why)) {
+            self.hint("an instance did not connect again", why);
+        }
         let Some(mut why) = run.stuck.clone() else { return };
         let effect = match waiting {
             1.. => format!("{} not processed", many(waiting, "record")),
             0 if run.settings.is_job => "the application did not finish".to_owned(),
-            0 if run.has_stopped_writing() => "the application did not resume writing".to_owned(),
-            0 if matches!(why.id, "bootstrap" | "no-connection") => "an instance did not return".to_owned(),
+            // Without a recovery, silence is all that an application could show.
+            0 if run.has_stopped_writing() && self.result.recovery.is_none() => {
+                "the cluster did not recover".to_owned()
+            }
+            0 if run.has_stopped_writing() => return self.hint("the application did not resume writing", why),
             0 => return,
         };
         // Some libraries send nothing while their partitions have no leader.

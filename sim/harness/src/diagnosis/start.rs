@@ -5,6 +5,7 @@ use faultline_report::report::answer::Status;
 
 use super::{Diagnosis, Explanation, last_words};
 use crate::plan::Failure;
+use crate::progress::Trace;
 use crate::run::Run;
 use crate::supervisor::End;
 
@@ -37,12 +38,14 @@ fn obstacle(run: &Run) -> (String, &'static str) {
                 true => {
                     "Read its log. The command must stay in the foreground, and its instances must not share a port."
                 }
-                false => "Read its log. If it cannot parse the input, set --input-value.",
+                false => "Read its log. If it cannot parse the input, set --input-value or --feed.",
             };
             return (cause + &last_words(message), fix);
         }
     }
-    if let Some((_, silent)) = supervisor.running().find(|(index, _)| !ledger.processes.contains_key(index)) {
+    if let Some((_, silent)) = supervisor.running().next()
+        && ledger.processes.is_empty()
+    {
         let cause = format!("Instance {} sent no request within {timeout}.", silent.instance);
         return (cause, "Take bootstrap.servers from the variable KAFKA_BOOTSTRAP_SERVERS.");
     }
@@ -56,14 +59,14 @@ fn obstacle(run: &Run) -> (String, &'static str) {
             "If it waits for input, add --input-topic.",
         );
     };
-    let topic = settings.cluster.scenario.workload.topic_name(input.topic);
+    let topic = settings.topic_names(&input.topics).join(" or ");
     if let Some((_, Some(error))) = run.feed.as_ref().map(|feed| feed.unaccepted(settings.timeout)) {
         return (
             format!("The brokers rejected the input for {topic} with {}.", error.name()),
             "Check the topic's settings.",
         );
     }
-    if ledger.deliveries.keys().all(|partition| partition.topic != input.topic) {
+    if ledger.deliveries.keys().all(|partition| !input.topics.contains(&partition.topic)) {
         return (format!("The application fetched no record of {topic} within {timeout}."), "Check --input-topic.");
     }
     if has_no_ids(run) {
@@ -74,6 +77,33 @@ fn obstacle(run: &Run) -> (String, &'static str) {
 }
 
 impl Diagnosis<'_> {
+    /// Explains a run for which the command of `--feed` did not supply the input.
+    pub(super) fn feed_failure(&self) -> Option<Explanation> {
+        let run = self.run;
+        let command = run.feed_command()?;
+        let inputs = &run.settings.input.as_ref()?.topics;
+        let is_recent = |trace: &Trace| inputs.contains(&trace.partition.topic) && trace.created >= self.window.ended;
+        let has_failure = run.cutoff.is_some() && !matches!(run.case.failure, Failure::None | Failure::Backlog);
+        let problem = if let Some((status, message)) = &command.early_exit {
+            format!("exited ({status}) before the end of its input.{}", last_words(message))
+        } else if run.supervisor.most_exits() > 0 && run.injector.is_none() {
+            return None;
+        } else if !run.has_input() {
+            "wrote no record to an input topic.".to_owned()
+        } else if run.settings.has_output() && run.ledger.inputs.is_empty() {
+            "wrote no record with an id from its standard input.".to_owned()
+        } else if has_failure && !self.progress.0.iter().any(is_recent) {
+            let cluster = if self.result.recovery.is_none() { ", from which the cluster did not recover" } else { "" };
+            format!("got no record accepted after the failure{cluster}.")
+        } else {
+            return None;
+        };
+        let log = command.log.display();
+        let fix =
+            format!("Read {log}. It must send each line's id in a record at once, and keep running through errors.");
+        Some(Explanation::new("feed", format!("The command of --feed {problem}")).with_fix(fix))
+    }
+
     pub(super) fn untested(&mut self) {
         let run = self.run;
         let why = match &run.stuck {
@@ -83,6 +113,9 @@ impl Diagnosis<'_> {
                 let missed = if run.injector.is_some() { "the failure began" } else { "its traffic was steady" };
                 Explanation::new("ended-early", format!("The application finished before {missed}."))
                     .with_fix("Let it run for longer, or choose other --failures.")
+            }
+            None if matches!(run.case.failure, Failure::WritesRejected) && run.injector.is_some() => {
+                Explanation::new("no-steady-traffic", "The application sent no further write that could be rejected.")
             }
             None => explain(run),
         };

@@ -1,7 +1,7 @@
 //! The record of a run's traffic: what each process fetched, wrote and committed. All times count from the run's start.
 
 pub(crate) mod logs;
-pub(crate) mod payloads;
+mod payloads;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
@@ -17,7 +17,6 @@ use faultline_types::observation::{GroupState, Observation, RemovalReason};
 use faultline_types::time::Span;
 
 use self::logs::Logs;
-use self::payloads::Mentions;
 
 #[derive(Debug, Default)]
 pub(crate) struct Ledger {
@@ -26,8 +25,16 @@ pub(crate) struct Ledger {
     pub(crate) processes: BTreeMap<usize, Activity>,
     /// The latest incarnation of each instance.
     pub(crate) latest: BTreeMap<usize, usize>,
-    /// The number of each record that the feed wrote.
-    pub(crate) inputs: BTreeMap<ValueId, usize>,
+    /// The records with an id that the feed wrote.
+    pub(crate) inputs: BTreeMap<ValueId, Fed>,
+    /// The topics for which the audit has rejected a batch.
+    pub(crate) rejected_topics: BTreeSet<Topic>,
+    /// The input records that those batches mention.
+    pub(crate) rejected: BTreeSet<usize>,
+    /// The input records that each record of the application's next request mentions.
+    mentions: BTreeMap<ValueId, Vec<usize>>,
+    /// The input records in the order in which the output file mentions them.
+    pub(crate) line_order: Vec<usize>,
     /// The records that the application sent to the input and output topics.
     pub(crate) writes: BTreeMap<ValueId, Write>,
     /// The times at which a topic acknowledged the application's writes.
@@ -45,6 +52,14 @@ pub(crate) struct Ledger {
     unanswered: BTreeMap<Socket, VecDeque<Pending>>,
     /// The offsets in each open transaction.
     staged: BTreeMap<TransactionalId, Vec<OffsetCommit>>,
+}
+
+/// An input record.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Fed {
+    pub(crate) number: usize,
+    /// The hash of its key, unless that is null or empty.
+    pub(crate) key: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -78,6 +93,8 @@ pub(crate) struct Activity {
     /// The groups that it has joined, or whose offsets it has read or written.
     pub(crate) groups: BTreeSet<Group>,
     pub(crate) session_timeout: Option<Span>,
+    /// The last time that it aborted a transaction, or reset its producer.
+    pub(crate) last_abort: Option<Span>,
     pub(crate) uses_transactions: bool,
     pub(crate) commits_in_transactions: bool,
 }
@@ -160,27 +177,6 @@ impl Ledger {
         }
     }
 
-    /// Records the payloads of a Produce request from an incarnation, or else from the feed.
-    pub(crate) fn on_payloads(&mut self, from: Option<usize>, request: &ProduceRequest, mut mentions: Mentions) {
-        for (partition, batch) in &request.batches {
-            for (&value, numbers) in batch.values.iter().zip(mentions.remove(partition).unwrap_or_default()) {
-                let Some(incarnation) = from else {
-                    self.inputs.extend(numbers.last().map(|number| (value, *number)));
-                    continue;
-                };
-                self.writes.entry(value).or_insert(Write {
-                    numbers,
-                    topic: partition.topic,
-                    incarnation,
-                    acks: request.acks,
-                    is_idempotent: batch.producer.is_some(),
-                    is_transactional: batch.transaction.0.is_some(),
-                    result: None,
-                });
-            }
-        }
-    }
-
     pub(crate) fn on_request(&mut self, socket: Socket, pending: Pending) {
         let Pending { incarnation, broker, since: now, ref request } = pending;
         let process = self.processes.entry(incarnation).or_default();
@@ -189,6 +185,7 @@ impl Ledger {
             Request::Produce(produce) => {
                 process.last_write = Some(now);
                 self.last_write = Some((now, broker));
+                self.on_produce(incarnation, produce);
                 if produce.acks == Acks::None {
                     return produce.batches.iter().for_each(|(partition, _)| self.on_acknowledged(*partition, now));
                 }
@@ -225,6 +222,11 @@ impl Ledger {
             },
             Request::Transaction(request) => {
                 process.uses_transactions = true;
+                let is_reset =
+                    matches!(**request, TxnRequest::InitProducerId { .. }) && process.commits_in_transactions;
+                if is_reset || matches!(**request, TxnRequest::End { outcome: Outcome::Abort, .. }) {
+                    process.last_abort = Some(now);
+                }
                 if matches!(**request, TxnRequest::CommitOffsets { .. }) {
                     (process.commits_in_transactions, process.last_commit_attempt) = (true, Some(now));
                 }

@@ -1,32 +1,60 @@
-//! Finds the ids in a Produce request, whose payloads the models do not see.
+//! Finds the ids in the batches of Produce requests, whose payloads the models do not see.
 
-use std::collections::BTreeMap;
-
-use bytes::Bytes;
+use faultline_gateway::codec::Payload;
 use faultline_gateway::codec::log::LogBatch;
-use faultline_gateway::codec::reader::Reader;
-use faultline_types::id::{Topic, TopicPartition};
-use kafka_protocol::messages::{ProduceRequest, RequestHeader};
-use kafka_protocol::protocol::{Decodable, HeaderVersion};
+use faultline_types::fingerprint::Fingerprint;
+use faultline_types::kafka::protocol::ProduceRequest;
 
+use super::{Fed, Ledger, Write};
 use crate::ids;
+use crate::plan::Input;
 
-/// For each record of a partition's batch, the numbers of the input records that it mentions.
-pub(crate) type Mentions = BTreeMap<TopicPartition, Vec<Vec<usize>>>;
-
-/// Searches the batches for `topics`, when `count` input records exist. The gateway must have accepted `frame` as a
-/// Produce request, because the decoder trusts its counts.
-pub(crate) fn mentions(mut frame: Bytes, topics: &BTreeMap<String, Topic>, count: usize) -> Option<Mentions> {
-    let version = Reader(frame.get(2..)?).short()?;
-    RequestHeader::decode(&mut frame, ProduceRequest::header_version(version)).ok()?;
-    let mut found = Mentions::new();
-    for data in ProduceRequest::decode(&mut frame, version).ok()?.topic_data {
-        let Some(&topic) = topics.get(data.name.as_str()) else { continue };
-        found.extend(data.partition_data.iter().filter_map(|data| {
-            let batch = *LogBatch::all(data.records.as_deref()?)?.first()?;
-            let records = batch.map_records(|key, value| Some(ids::find(&[key, value], count)))?;
-            Some((TopicPartition { topic, partition: data.index.try_into().ok()? }, records))
-        }));
+impl Ledger {
+    /// Records a batch of the application or of the feed, when `count` ids have been issued.
+    pub(crate) fn on_payload(&mut self, payload: &Payload, is_fed: bool, input: Option<&Input>, count: usize) {
+        let topic = payload.partition.topic;
+        let Some(values) = &payload.values else {
+            self.rejected_topics.insert(topic);
+            self.rejected.extend(records(payload, count).into_iter().flat_map(|(_, numbers)| numbers));
+            return;
+        };
+        if !input.is_some_and(|input| input.topics.contains(&topic) || input.output_topics.contains(&topic)) {
+            return;
+        }
+        for (value, (key, numbers)) in values.iter().zip(records(payload, count)) {
+            if !is_fed {
+                self.mentions.insert(*value, numbers);
+            } else if let Some(&number) = numbers.last() {
+                self.inputs.insert(*value, Fed { number, key });
+            }
+        }
     }
-    Some(found)
+
+    /// Records the request of an incarnation, after its payloads.
+    pub(super) fn on_produce(&mut self, incarnation: usize, request: &ProduceRequest) {
+        for (partition, batch) in &request.batches {
+            for value in batch.values.iter() {
+                let Some(numbers) = self.mentions.remove(value) else { continue };
+                self.writes.entry(*value).or_insert(Write {
+                    numbers,
+                    topic: partition.topic,
+                    incarnation,
+                    acks: request.acks,
+                    is_idempotent: batch.producer.is_some(),
+                    is_transactional: batch.transaction.0.is_some(),
+                    result: None,
+                });
+            }
+        }
+    }
+}
+
+/// Returns the hash of each record's key, and the input records that it mentions.
+fn records(payload: &Payload, count: usize) -> Vec<(Option<u64>, Vec<usize>)> {
+    let read = |fields: &[&[u8]]| {
+        let key = if fields[0].is_empty() { None } else { Some(Fingerprint::of(&fields[0])) };
+        Some((key, ids::find(fields, count)))
+    };
+    // A batch that no consumer could read mentions nothing.
+    LogBatch::all(&payload.bytes).and_then(|all| all.first()?.map_fields(read)).unwrap_or_default()
 }

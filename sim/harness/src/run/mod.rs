@@ -19,16 +19,15 @@ use faultline_run::run::live::Recording;
 use faultline_scenario::applications::Served;
 use faultline_scenario::topology::SiteId;
 use faultline_types::application::Socket;
-use faultline_types::id::Topic;
-use faultline_types::kafka::protocol::Request;
 use faultline_types::time::Span;
 
 use self::phases::Phase;
 use crate::diagnosis::{self, Explanation};
-use crate::feed::Feed;
+use crate::feed::{CLIENT_ID, Feed, FeedCommand};
 use crate::ids;
 use crate::injector::Injector;
-use crate::ledger::{Ledger, Pending, payloads};
+use crate::ledger::{Ledger, Pending};
+use crate::load::Overload;
 use crate::outcome::Outcome;
 use crate::plan::{Case, Failure, Settings, broker_sites};
 use crate::process::raise_file_limit;
@@ -55,7 +54,9 @@ pub fn run(settings: &Settings, case: &Case, stop: &AtomicBool) -> io::Result<Ou
     let directory = settings.directory.join(case.slug());
     let first = attempt(settings, case, directory.clone(), stop)?;
     // A loss is a bug at any speed, but a stall or an exit may be the machine's fault.
-    if first.overload.is_none() || first.status == Status::Pass || first.lost > 0 {
+    let depends_on_time =
+        !first.tested || first.exits > 0 || first.resume.is_none_or(|stall| stall > settings.goal.max_outage);
+    if first.overload.is_none() || first.status == Status::Pass || first.lost > 0 || !depends_on_time {
         return Ok(first);
     }
     let kept = settings.directory.join(case.slug() + "-overloaded");
@@ -74,7 +75,7 @@ fn attempt(settings: &Settings, case: &Case, directory: PathBuf, stop: &AtomicBo
     std::fs::create_dir(&directory).map_err(at(&directory))?;
     let (served, endpoints) = Endpoints::assign(settings, case);
     let server = Server::bind(&served, settings.options.clone())?;
-    let mut run = Run::new(settings, case, &server, endpoints, directory, stop);
+    let mut run = Run::new(settings, case, &server, endpoints, directory, stop)?;
     let whole = server.run(&mut run)?;
     run.error.take().map_or(Ok(()), Err)?;
     if stop.load(Ordering::Relaxed) {
@@ -130,15 +131,14 @@ pub(crate) struct Run<'a> {
     pub(crate) cutoff: Option<Span>,
     /// The state of an application that did not start or catch up, from before it was stopped.
     pub(crate) stuck: Option<Explanation>,
+    /// The state of an instance that had sent no request since its last start.
+    pub(crate) silent_instance: Option<Explanation>,
     pub(crate) checked: Option<Checked>,
-    /// The longest time by which a tick was late.
-    pub(crate) longest_gap: Span,
+    pub(crate) overload: Overload,
     /// The notes of the live timeline.
     notes: Vec<String>,
     endpoints: Endpoints,
     phase: Phase,
-    /// The input and output topics, by name.
-    topics: BTreeMap<String, Topic>,
     output_file: Option<Follower>,
     /// The incarnation that opened each connection.
     owners: BTreeMap<Socket, usize>,
@@ -158,36 +158,30 @@ impl<'a> Run<'a> {
         endpoints: Endpoints,
         directory: PathBuf,
         stop: &'a AtomicBool,
-    ) -> Self {
+    ) -> io::Result<Self> {
         let scenario = &settings.cluster.scenario;
         let input = settings.input.as_ref();
-        let start = if matches!(case.failure, Failure::Backlog) { BACKLOG } else { Span::ZERO };
         let may_finish = settings.is_job || input.is_none() && matches!(case.failure, Failure::None);
         let instances = 0..settings.instances.len();
-        let origin_ms = std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64;
-        let topics = input.into_iter().flat_map(|input| input.output_topics.iter().copied().chain([input.topic]));
-        Self {
+        let supervisor =
+            Supervisor::new(settings, server.addresses().clone(), directory.clone(), instances, may_finish);
+        let feed =
+            input.map(|input| Feed::start(input, scenario, &endpoints.own, &supervisor, &directory)).transpose()?;
+        Ok(Self {
             settings,
             case,
-            supervisor: Supervisor::new(
-                settings,
-                server.addresses().clone(),
-                directory.clone(),
-                instances,
-                start,
-                may_finish,
-            ),
+            supervisor,
             ledger: Ledger::default(),
-            feed: input.map(|input| Feed::new(input, scenario, endpoints.own.clone(), origin_ms)),
+            feed,
             injector: None,
             cutoff: None,
             stuck: None,
+            silent_instance: None,
             checked: None,
-            longest_gap: Span::ZERO,
+            overload: Overload::default(),
             notes: Vec::new(),
             endpoints,
             phase: Phase::Starting { working_since: None },
-            topics: topics.map(|topic| (scenario.workload.topic_name(topic), topic)).collect(),
             output_file: input.and_then(|input| Some(Follower::new(directory.join(input.output_file.as_ref()?)))),
             directory,
             owners: BTreeMap::new(),
@@ -196,7 +190,7 @@ impl<'a> Run<'a> {
             next_review: Span::ZERO,
             stop,
             error: None,
-        }
+        })
     }
 
     /// Returns whether the run went through all its phases. The API or a limit can end a session earlier.
@@ -212,29 +206,40 @@ impl<'a> Run<'a> {
         // One case tests where the application begins to read, so that the finding does not repeat in every row.
         let injector = self.injector.as_ref().filter(|_| !matches!(self.case.failure, Failure::Backlog));
         let free_start = injector.map_or(Span::ZERO, |injector| injector.window.began);
-        Progress::measure(self.settings, &self.ledger, &self.supervisor.incarnations, self.created(), free_start)
+        // The time that the user's producer takes is not the application's.
+        let created = if self.feed_command().is_some() { &[] } else { self.created() };
+        Progress::measure(self.settings, &self.ledger, &self.supervisor.incarnations, created, free_start)
+    }
+
+    pub(crate) fn feed_command(&self) -> Option<&FeedCommand> {
+        self.feed.as_ref()?.command()
+    }
+
+    /// Returns whether an input topic has a record.
+    pub(crate) fn has_input(&self) -> bool {
+        let topics = self.settings.input.iter().flat_map(|input| &input.topics);
+        topics.flat_map(|topic| self.ledger.logs.partitions(*topic)).any(|id| !self.ledger.logs.read(id).is_empty())
     }
 
     /// Hands a frame to the session.
     fn submit(&mut self, session: &mut Session, socket: Socket, frame: Bytes) {
-        session.on_frame(socket, frame.clone());
-        self.follow(session, Some(&frame));
+        session.on_frame(socket, frame);
+        self.follow(session);
     }
 
-    /// Records the session's new events. Its requests are those of `frame`.
-    fn follow(&mut self, session: &mut Session, frame: Option<&Bytes>) {
+    /// Records the session's new events.
+    fn follow(&mut self, session: &mut Session) {
         let now = session.elapsed();
         for event in session.take_tapped() {
             match event {
-                Tapped::Request { socket, broker, request } => {
-                    let owner = self.owners.get(&socket).copied();
-                    if let (Request::Produce(produce), Some(frame), None) = (&request, frame, &self.recording)
-                        && self.feed.is_some()
-                        && let Some(mentions) = payloads::mentions(frame.clone(), &self.topics, self.created().len())
-                    {
-                        self.ledger.on_payloads(owner, produce, mentions);
+                Tapped::Payload { socket, payload } => {
+                    if self.recording.is_none() {
+                        let (is_fed, count) = (!self.owners.contains_key(&socket), self.created().len());
+                        self.ledger.on_payload(&payload, is_fed, self.settings.input.as_ref(), count);
                     }
-                    if let Some(incarnation) = owner {
+                }
+                Tapped::Request { socket, broker, request } => {
+                    if let Some(&incarnation) = self.owners.get(&socket) {
                         self.ledger.on_request(socket, Pending { incarnation, broker, since: now, request });
                     }
                 }
@@ -257,28 +262,37 @@ impl<'a> Run<'a> {
         file.read(|line| {
             for number in ids::find(&[line], count) {
                 self.ledger.lines.entry(number).or_insert((now, 0)).1 += 1;
+                self.ledger.line_order.push(number);
             }
         })
     }
 
     fn step(&mut self, session: &mut Session) -> io::Result<()> {
         let now = session.elapsed();
-        self.follow(session, None);
+        self.follow(session);
         let mut frames = Vec::new();
         if let (Phase::Failing, Some(injector)) = (&self.phase, &mut self.injector) {
             frames = injector.advance(session, &mut self.supervisor, &self.ledger, &self.endpoints.refuges)?;
         }
         if now >= self.next_tick {
-            self.longest_gap = self.longest_gap.max(now - self.next_tick);
+            self.overload.on_tick(now, now - self.next_tick);
             self.next_tick = now + TICK;
+            if self.supervisor.incarnations.is_empty() && self.phase.has_input() {
+                session.name_clients(self.endpoints.own[0], CLIENT_ID);
+                if matches!(self.case.failure, Failure::Backlog) && !self.has_input() {
+                    self.supervisor.hold_until(now + BACKLOG);
+                }
+            }
             self.supervisor.poll(now)?;
             let incarnations = self.supervisor.incarnations.iter().enumerate();
             self.ledger.latest = incarnations.map(|(index, it)| (it.instance, index)).collect();
             if let Some(feed) = self.feed.as_mut().filter(|_| self.recording.is_none()) {
                 if self.phase.has_input() {
                     feed.create(now, self.injector.as_ref().map_or(1, |injector| injector.load(now)));
+                } else {
+                    feed.close(now);
                 }
-                frames.extend(feed.frames(session, now)?);
+                frames.extend(feed.poll(session, now)?);
             }
         }
         frames.into_iter().for_each(|(socket, frame)| self.submit(session, socket, frame));

@@ -10,13 +10,19 @@ use super::Run;
 use crate::diagnosis::{stalls, start};
 use crate::injector::Injector;
 use crate::plan::Failure;
+use crate::progress::{Progress, Trace};
 use crate::verify::Check;
 
 /// Interval at which the phase is reviewed.
 const REVIEW: Span = Span::from_ms(500);
 /// Time for which traffic must flow, without a rebalance or a start, to be steady.
 const STEADY: Span = Span::from_secs(4);
-/// Longest wait for a group's first commit. Connect has the longest common interval, of 60 s.
+/// Time after its start in which an instance is expected to connect. A standby may never do so.
+const CONNECT: Span = Span::from_secs(20);
+/// Longest wait after a failure for the user's producer to reach every partition again. It exceeds librdkafka's
+/// `socket.timeout.ms`.
+const FEED_RESUMES: Span = Span::from_secs(70);
+/// Longest wait for a first commit, or for a checkpoint outside Kafka. Connect has the longest common interval, of 60 s.
 const FIRST_COMMIT: Span = Span::from_secs(65);
 /// The same for an application without input, which may end by itself.
 const FIRST_COMMIT_WITHOUT_INPUT: Span = Span::from_secs(7);
@@ -76,6 +82,9 @@ impl Run<'_> {
                 if self.checked.is_some() { Phase::Done } else { Phase::Verifying(check) }
             }
             _ if self.supervisor.has_stopped() => self.conclude(session, now)?,
+            phase if phase.has_input() && self.feed_command().is_some_and(|command| command.early_exit.is_some()) => {
+                self.stop_application(now)?
+            }
             Phase::Starting { working_since } => self.await_steady_traffic(working_since, now)?,
             Phase::Failing if self.injector.as_ref().is_some_and(|injector| injector.is_over) => self.end_failure(now),
             Phase::CatchingUp { cutoff, deadline, missing } if now >= cutoff => {
@@ -115,23 +124,32 @@ impl Run<'_> {
                 !ledger.lines.is_empty()
                     || input.output_topics.iter().any(|it| ledger.acknowledgements.contains_key(it))
             }
-            Some(input) => ledger.deliveries.keys().any(|partition| partition.topic == input.topic),
+            Some(input) => ledger.deliveries.keys().any(|partition| input.topics.contains(&partition.topic)),
             None => !ledger.acknowledgements.is_empty(),
         }
     }
 
-    /// Returns whether all instances are connected and all groups stable, and have been for a while.
+    /// Returns whether no instance has connected and no group has rebalanced for a while.
     fn is_calm(&self, now: Span) -> bool {
-        let connected = self.supervisor.running().filter_map(|(index, _)| self.ledger.processes.get(&index)?.connected);
-        connected.filter(|(since, _)| now >= *since + STEADY).count() == self.settings.instances.len()
+        let mut connected =
+            self.supervisor.running().filter_map(|(index, _)| self.ledger.processes.get(&index)?.connected);
+        self.supervisor.running().count() == self.settings.instances.len()
+            && !self.awaits_connection(now)
+            && connected.all(|(since, _)| now >= since + STEADY)
             && self.ledger.groups.values().all(|since| since.is_some_and(|since| now >= since + STEADY))
+    }
+
+    fn awaits_connection(&self, now: Span) -> bool {
+        let mut silent = self.supervisor.running().filter(|(index, _)| !self.ledger.processes.contains_key(index));
+        silent.any(|(_, process)| now < process.started + CONNECT.min(self.settings.timeout / 2))
     }
 
     /// A failure before the first commit would show a start-up, not a running service.
     fn awaits_first_commit(&self, worked: Span) -> bool {
         let longest = if self.feed.is_some() { FIRST_COMMIT } else { FIRST_COMMIT_WITHOUT_INPUT };
         let has_failure = !matches!(self.case.failure, Failure::None | Failure::Backlog);
-        has_failure && worked < longest && !self.ledger.groups.is_empty() && self.ledger.committed.is_empty()
+        let reads = self.feed.is_some() || !self.ledger.groups.is_empty();
+        has_failure && worked < longest && reads && self.ledger.committed.is_empty()
     }
 
     fn end_failure(&mut self, now: Span) -> Phase {
@@ -151,6 +169,11 @@ impl Run<'_> {
     fn catch_up(&mut self, session: &Session, cutoff: Span, mut deadline: Span, before: usize) -> io::Result<Phase> {
         let now = session.elapsed();
         let progress = self.progress();
+        if self.awaits_feed(&progress, now) {
+            // The application's time begins once it has input.
+            let cutoff = now + STEADY;
+            return Ok(Phase::CatchingUp { cutoff, deadline: cutoff + self.settings.timeout, missing: before });
+        }
         let missing = progress.missing(cutoff, self.settings.has_output());
         if missing.len() < before {
             deadline = deadline.max(now + PROGRESS.min(self.settings.timeout));
@@ -160,12 +183,12 @@ impl Run<'_> {
         // A write that is still on its way may turn out to be a duplicate.
         let is_writing =
             self.ledger.unanswered().any(|it| it.since <= cutoff && matches!(it.request, Request::Produce(_)));
-        let is_back = self.supervisor.running().all(|(index, _)| self.ledger.processes.contains_key(&index));
-        if now < deadline && !(has_caught_up && !is_writing && is_back) && !start::has_no_ids(self) {
+        if now < deadline && (!has_caught_up || is_writing || self.awaits_connection(now)) && !start::has_no_ids(self) {
             return Ok(Phase::CatchingUp { cutoff, deadline, missing: missing.len() });
         }
         self.cutoff = Some(cutoff);
-        if !has_caught_up || !is_back {
+        self.silent_instance = stalls::no_connection(self, session);
+        if !has_caught_up {
             self.stuck = Some(stalls::explain(self, session, &missing));
             self.supervisor.note(now, "the audit stops waiting");
             return self.stop_application(now);
@@ -176,6 +199,19 @@ impl Run<'_> {
         })
     }
 
+    /// Returns whether the user's producer has yet to write to some partition after a failure of the cluster.
+    fn awaits_feed(&self, progress: &Progress, now: Span) -> bool {
+        let ended = self.injector.as_ref().map_or(now, |injector| injector.window.ended);
+        let mut partitions = progress.0.chunk_by(|a, b| a.partition == b.partition);
+        let is_idle = |traces: &[Trace]| {
+            traces.iter().rfind(|trace| trace.number.is_some()).is_some_and(|last| last.created < ended)
+        };
+        self.feed_command().is_some()
+            && self.case.is_external()
+            && now < ended + FEED_RESUMES
+            && partitions.any(is_idle)
+    }
+
     /// Returns whether an application without input has written nothing since the failure ended.
     pub(crate) fn has_stopped_writing(&self) -> bool {
         let last = self.ledger.acknowledgements.values().filter_map(|times| times.last().copied()).max();
@@ -184,7 +220,7 @@ impl Run<'_> {
 
     fn is_drained(&self, now: Span) -> bool {
         let is_done = || self.progress().missing(now, self.settings.has_output()).is_empty();
-        self.feed.as_ref().is_none_or(|feed| feed.unaccepted(now).0 == 0 && is_done())
+        self.feed.as_ref().is_none_or(|feed| feed.is_flushed(now) && is_done())
     }
 
     fn stop_application(&mut self, now: Span) -> io::Result<Phase> {
@@ -194,6 +230,7 @@ impl Run<'_> {
     fn conclude(&mut self, session: &mut Session, now: Span) -> io::Result<Phase> {
         // A restart may have rewritten the file, and only what it holds now counts.
         self.ledger.lines.values_mut().for_each(|(_, count)| *count = 0);
+        self.ledger.line_order.clear();
         self.output_file.iter_mut().for_each(|file| file.rewind());
         self.read_output_file(now)?;
         self.output_file = None;
@@ -205,6 +242,7 @@ impl Run<'_> {
         session.heal();
         let mut numbers: Vec<usize> = self.progress().0.iter().filter_map(|trace| trace.number).collect();
         numbers.sort_unstable();
+        numbers.dedup();
         let deadline = now + self.settings.timeout;
         Check::start(script, numbers.into_iter(), &self.directory, &self.supervisor, self.endpoints.own[0], deadline)
             .map(Phase::Verifying)

@@ -19,14 +19,19 @@ pub(crate) struct ApplicationArgs {
     /// can take.
     #[arg(last = true, value_name = "COMMAND")]
     pub(crate) command: Vec<OsString>,
-    /// Write numbered records to this topic. Without it, the application must make its own traffic.
+    /// Write numbered records to this topic. Without it, the application must make its own traffic. With
+    /// `--feed`, it is repeatable.
     #[arg(long, value_name = "TOPIC", requires = "command", help_heading = HEADING)]
-    pub(super) input_topic: Option<String>,
+    pub(super) input_topic: Vec<String>,
+    /// A shell command that writes the input with your own producer and serialiser. It gets KAFKA_BOOTSTRAP_SERVERS, and
+    /// on each line of its standard input an id to put into one record. Results of the same key must keep their order.
+    #[arg(long, value_name = "COMMAND", requires = "input_topic", conflicts_with = "input_value", help_heading = HEADING)]
+    pub(super) feed: Option<String>,
     /// The value of an input record. `{id}` becomes a number of ten digits, which is also the key.
     #[arg(long, value_name = "TEXT", default_value = r#"{"id": {id}}"#, requires = "input_topic", help_heading = HEADING)]
     pub(super) input_value: String,
-    /// Expect each input record's id in the key or value of a record in this topic. Repeat it for further outputs, or
-    /// for a dead-letter topic.
+    /// Expect each input record's id in the key, value or headers of a record in this topic. Repeat it for further
+    /// outputs, or for a dead-letter topic.
     #[arg(long, value_name = "TOPIC", requires = "input_topic", help_heading = HEADING)]
     pub(super) output_topic: Vec<String>,
     /// Expect each input record's id on a line of this file in FAULTLINE_RUN_DIR.

@@ -1,6 +1,7 @@
 //! The content of an application audit's report, which every format renders.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::audit::failure::slug;
@@ -39,6 +40,10 @@ pub(super) fn explanation(finding: &Finding) -> Rows {
     vec![("Cause", vec![format!("{} [{}]", finding.cause, finding.id)]), ("Fix", Vec::from_iter(fix))]
 }
 
+fn hint(Finding { id, effect, cause, fix, .. }: &Finding) -> String {
+    format!("{effect}. {cause} [{id}] {}", fix.as_deref().unwrap_or_default()).trim_end().to_owned()
+}
+
 /// Returns the paths of an outcome's files.
 pub(super) fn files(outcome: &Outcome) -> Rows {
     let logs = outcome.logs.iter().map(|log| log.path.display().to_string());
@@ -49,7 +54,11 @@ pub(super) fn files(outcome: &Outcome) -> Rows {
 pub(super) fn details(outcome: &Outcome) -> Rows {
     let of_finding = |it: &Finding| [vec![("Effect", vec![it.effect.clone()])], explanation(it)].concat();
     let events = outcome.events.iter().map(|event| format!("{}: {}", about(event.after), event.text));
-    let rest = [("Timeline", events.collect()), ("Note", outcome.notes.clone())];
+    let rest = [
+        ("Hint", outcome.hints.iter().map(hint).collect()),
+        ("Timeline", events.collect()),
+        ("Note", outcome.notes.clone()),
+    ];
     outcome.findings.iter().flat_map(of_finding).chain(rest).chain(files(outcome)).collect()
 }
 
@@ -62,7 +71,11 @@ impl Report {
     pub(super) fn objection<'a>(&self, outcome: &'a Outcome) -> Option<&'a Finding> {
         let policy = crate::gate::policy();
         let least = if self.is_strict || policy.denies(DEGRADED) { Status::Degraded } else { Status::Fail };
-        outcome.findings.iter().find(|it| policy.denies(it.id) || it.status >= least && !policy.allows(it.id))
+        outcome
+            .findings
+            .iter()
+            .chain(&outcome.hints)
+            .find(|it| policy.denies(it.id) || it.status >= least && !policy.allows(it.id))
     }
 
     /// Returns whether the command fails.
@@ -99,6 +112,9 @@ impl Report {
             let what =
                 if failures.is_empty() { "works without faults".to_owned() } else { format!("survives {total}") };
             return match self.outcomes.iter().map(|it| it.duplicated).max().unwrap_or(0) {
+                _ if !self.is_end_to_end() && self.outcomes.iter().any(|outcome| !outcome.hints.is_empty()) => {
+                    format!("no record is known to be lost in {total}, but see the hints; the results were not checked")
+                }
                 _ if !self.is_end_to_end() => {
                     format!("the application {what} as far as its requests show; its results were not checked")
                 }
@@ -143,7 +159,8 @@ impl Report {
                 Status::Fail => Tone::Bad,
             };
             let counts = [outcome.records, outcome.lost, outcome.duplicated, outcome.unprocessed].map(grouped);
-            let figures = counts.into_iter().chain([outcome.resume.map_or("no".to_owned(), about)]);
+            let doubt = if outcome.overload.is_some() { "?" } else { "" };
+            let figures = counts.into_iter().chain([outcome.resume.map_or("no".to_owned(), about) + doubt]);
             let mut cells = vec![Cell { tone, ..cell(result(outcome)) }];
             cells.extend(figures.map(|figure| cell(if outcome.tested { figure } else { "-".to_owned() })));
             let main = outcome.findings.iter().filter(|finding| finding.status == outcome.status);
@@ -165,7 +182,12 @@ impl Report {
     pub(super) fn not_checked(&self) -> Vec<String> {
         let results = match &self.settings.verify {
             Some(_) => None,
-            None if self.settings.has_output() => Some("the content and the order of the results; add --verify"),
+            None if self.outcomes.iter().any(|outcome| outcome.reordered.is_some()) => {
+                Some("the content of the results, and their order across output partitions; add --verify")
+            }
+            None if self.settings.has_output() => {
+                Some("the content of the results (add --verify), and their order (add --feed with repeated keys)")
+            }
             None => Some(
                 "whether fetched records were processed, and records that never left the application; add an output or --verify",
             ),
@@ -177,6 +199,17 @@ impl Report {
             format!("{}, because {why}", first_few(&Vec::from_iter(self.skipped.iter().map(|(name, _)| name))))
         });
         skipped.into_iter().chain(results.into_iter().chain(takeover).chain(timing).map(str::to_owned)).collect()
+    }
+
+    /// Returns one line for each kind of hint.
+    fn hints(&self) -> Vec<String> {
+        let mut by_id: BTreeMap<&str, (&Finding, Vec<&String>)> = BTreeMap::new();
+        for outcome in &self.outcomes {
+            for hint in &outcome.hints {
+                by_id.entry(hint.id).or_insert((hint, Vec::new())).1.push(&outcome.failure);
+            }
+        }
+        by_id.into_values().map(|(first, failures)| format!("{}: {}", first_few(&failures), hint(first))).collect()
     }
 
     /// Returns what ran and what was checked.
@@ -199,8 +232,9 @@ impl Report {
             setup.push(format!(
                 "{}/s to {}{expected}",
                 many(input.rate.into(), "record"),
-                scenario.workload.topic_name(input.topic)
+                self.settings.topic_names(&input.topics).join(" and ")
             ));
+            setup.extend(input.command.iter().map(|script| format!("fed by {script}")));
         }
         setup.extend(verify.iter().map(|script| format!("checked with {script}")));
         let mut notes: Vec<String> = self.outcomes.iter().flat_map(|outcome| outcome.notes.clone()).collect();
@@ -208,16 +242,20 @@ impl Report {
         notes.sort();
         notes.dedup();
         let overloaded = Vec::from_iter(self.outcomes.iter().filter(|it| it.overload.is_some()).map(|it| &it.failure));
-        if let Some(longest) = self.outcomes.iter().filter_map(|outcome| outcome.overload).max() {
-            let pauses = format!(
-                "the machine was overloaded, and paused {} for up to {}",
-                first_few(&overloaded),
-                about(longest)
-            );
-            notes.push(format!("{pauses}; lower --jobs if a result looks wrong"));
+        if !overloaded.is_empty() {
+            notes.push(format!(
+                "the machine was overloaded during {}, so the times marked with ? cannot be trusted; losses are real at any speed",
+                first_few(&overloaded)
+            ));
         }
         let files = format!("{} has each failure's logs and replay file", directory.display());
-        vec![("Setup", setup), ("Files", vec![files]), ("Not checked", self.not_checked()), ("Note", notes)]
+        vec![
+            ("Hint", self.hints()),
+            ("Setup", setup),
+            ("Files", vec![files]),
+            ("Not checked", self.not_checked()),
+            ("Note", notes),
+        ]
     }
 
     /// Returns the command that runs one failure again.

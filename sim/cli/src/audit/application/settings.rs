@@ -24,6 +24,8 @@ use crate::serve::topics::{self, NewTopic};
 use crate::{Failure, gate, output, repeat};
 
 const DEFAULT_RATE: u32 = 10;
+/// Clients commonly time out after 30, 45 or 60 s. A limit near one of those would make the verdict a matter of chance.
+const DEFAULT_OUTAGE: Span = Span::from_secs(75);
 /// Every run keeps all its records in memory.
 const MAX_RATE: u32 = 1_000;
 const MAX_STORED: u64 = 1_000_000_000;
@@ -51,8 +53,8 @@ pub(super) fn prepare(
     )?;
     let seed = args.seeds.0;
     let mut served = cluster.for_applications(seed).map_err(Failure::Input)?;
-    let input =
-        own.input_topic.as_ref().map(|name| input(&mut served.scenario, name, &args.changes, own)).transpose()?;
+    let input = if own.input_topic.is_empty() { None } else { Some(input(&mut served.scenario, &args.changes, own)?) };
+    let enforces_outage = command_line::is_given("max_outage");
     let mut sites = plan::broker_sites(&cluster);
     if !own.site.is_empty() {
         let named: Vec<_> =
@@ -85,8 +87,8 @@ pub(super) fn prepare(
         failure_length: within("--duration", failure_length, Span::from_secs(1)..=HOUR)?,
         timeout: within("--timeout", own.timeout, Span::from_secs(10)..=HOUR)?,
         goal: Goal {
-            max_outage: args.max_outage,
-            enforces_outage: command_line::is_given("max_outage"),
+            max_outage: if enforces_outage { args.max_outage } else { DEFAULT_OUTAGE },
+            enforces_outage,
             max_lost: args.max_lost,
             max_duplicates: own.max_duplicates,
         },
@@ -113,12 +115,16 @@ fn check_flags(args: &AuditArgs, own: &ApplicationArgs) -> Result<(), Failure> {
         format!("--{} applies only to the audit of a cluster; {hint}", id.replace('_', "-"))
     } else if command_line::is_given("seeds") && args.seeds.1 - args.seeds.0 > 1 {
         "--seeds: an application meets each failure once; give one seed, such as 7..8".to_owned()
-    } else if own.input_topic.is_none() && (args.changes.rate.is_some() || args.changes.partitions.is_some()) {
+    } else if own.input_topic.is_empty() && (args.changes.rate.is_some() || args.changes.partitions.is_some()) {
         "--rate and --partitions describe the input; add --input-topic".to_owned()
     } else if own.input_topic.iter().any(|input| own.output_topic.contains(input)) {
         "--output-topic: expected another topic than --input-topic".to_owned()
     } else if own.output_file.iter().flat_map(|path| path.components()).any(|it| !matches!(it, Component::Normal(_))) {
         "--output-file: expected a name within FAULTLINE_RUN_DIR, such as processed.txt".to_owned()
+    } else if own.input_topic.len() > 1 && own.feed.is_none() {
+        "--input-topic: several topics need --feed, with a command that writes them".to_owned()
+    } else if own.feed.as_ref().is_some_and(|script| script.trim().is_empty()) {
+        "--feed: expected a shell command".to_owned()
     } else if own.verify.as_ref().is_some_and(|script| script.trim().is_empty()) {
         "--verify: expected a shell command".to_owned()
     } else if args.changes.rate.is_some_and(|rate| !(1..=MAX_RATE).contains(&rate)) {
@@ -145,11 +151,11 @@ fn find<'a, T>(flag: &str, wanted: &str, all: &'a [(String, T)]) -> Result<&'a T
 
 /// Adds the input and output topics that the scenario lacks. By default each broker leads one of their partitions, and
 /// each instance can get one.
-fn input(scenario: &mut Scenario, name: &String, changes: &Changes, own: &ApplicationArgs) -> Result<Input, Failure> {
+fn input(scenario: &mut Scenario, changes: &Changes, own: &ApplicationArgs) -> Result<Input, Failure> {
     let brokers = scenario.cluster.kafka.initial_brokers().count() as u16;
     let partitions = Some(changes.partitions.unwrap_or(brokers.max(own.instances.into())));
     let mut added: Vec<NewTopic> = Vec::new();
-    for name in [name].into_iter().chain(&own.output_topic) {
+    for name in own.input_topic.iter().chain(&own.output_topic) {
         let is_defined = scenario.workload.named_topics.iter().any(|topic| topic.name == *name);
         if is_defined && changes.partitions.is_some() {
             return Err(Failure::Input(format!(
@@ -162,16 +168,14 @@ fn input(scenario: &mut Scenario, name: &String, changes: &Changes, own: &Applic
     }
     topics::add(scenario, &added, "the input and output topics are invalid")?;
     let workload = &scenario.workload;
+    let named =
+        |names: &[String]| workload.all_topics().filter(|topic| names.contains(&workload.topic_name(*topic))).collect();
     Ok(Input {
-        topic: workload
-            .topic_named(name)
-            .ok_or_else(|| Failure::Input(format!("--input-topic {name}: invalid name")))?,
+        topics: named(&own.input_topic),
+        command: own.feed.clone(),
         rate: changes.rate.unwrap_or(DEFAULT_RATE),
         value: own.input_value.clone(),
-        output_topics: workload
-            .all_topics()
-            .filter(|it| own.output_topic.contains(&workload.topic_name(*it)))
-            .collect(),
+        output_topics: named(&own.output_topic),
         joint_topics: Vec::new(),
         output_file: own.output_file.clone(),
     })

@@ -12,7 +12,7 @@ use super::connections::AFTER_REFUSAL;
 use super::obstacles::MISSED_HEARTBEAT;
 use super::position::Position;
 use super::readers::{Progress, Readers, available_since};
-use super::{Session, moment};
+use super::{Session, hint, moment};
 use crate::impact::served::{Finding, FindingKind, GroupLag, Review};
 use crate::impact::state::State;
 use crate::impact::{Reader, WriteStall};
@@ -29,8 +29,6 @@ const STREAMS_INTERVAL: Span = Span::from_secs(30);
 const CHECKPOINT_INTERVAL: Span = Span::from_secs(60);
 /// A producer and a group that begin within this time have been started together.
 const TOGETHER: Span = Span::from_secs(2);
-/// Part of the `client.id` with which Kafka Streams reads a changelog, and only until its task is active.
-const RESTORE_CONSUMER: &str = "restore-consumer";
 
 /// The records of a partition that consumers are entitled to: their offsets, and when they became readable.
 struct Log {
@@ -122,7 +120,6 @@ impl Subject<'_> {
         let mut all = readers.all.values().filter_map(|other| other.positions.get(&partition));
         position.first_received.is_some_and(|first| position.last_received - first >= TOGETHER)
             && !readers.owners.contains_key(&(client, partition))
-            && !self.name().contains(RESTORE_CONSUMER)
             && !all.any(|other| other.first_received > Some(position.last_received))
     }
 
@@ -219,6 +216,10 @@ impl Subject<'_> {
             _ if self.resumes_by() <= session.end => self.stopped(&stuck, since, text),
             _ if session.end - since > BLOCKED_PATIENCE => self.stalled(since, text),
             _ => Finding { degrades: false, ..self.stalled(since, text) },
+        };
+        let finding = match (self.reader, finding.kind) {
+            (Reader::Consumer(_), FindingKind::StoppedConsumer) => hint(finding, "it has no group, and may be done"),
+            _ => finding,
         };
         Some(Finding { records: Some(records), ..finding })
     }

@@ -27,7 +27,7 @@ use self::failovers::Failovers;
 use self::readers::Readers;
 use self::writes::Writes;
 use crate::impact::diagnosis::{Chain, Diagnosis};
-use crate::impact::served::Review;
+use crate::impact::served::{Finding, Review};
 use crate::impact::stall::{self, SAMPLE};
 use crate::impact::state::State;
 use crate::impact::transactions::{TransactionRecorder, is_of_transaction};
@@ -184,6 +184,11 @@ impl Session {
         self.review_consumers(losses, state, review);
         review.findings[first..].iter_mut().for_each(|finding| finding.cause.cluster = self.cluster);
     }
+}
+
+/// Marks a finding that rests on silence, and so cannot change the verdict. `doubt` is its harmless explanation.
+fn hint(finding: Finding, doubt: &str) -> Finding {
+    Finding { degrades: false, text: format!("{} (only a hint: {doubt})", finding.text), ..finding }
 }
 
 /// Formats a moment as the time since the session began: `+12.3 s`.

@@ -9,7 +9,7 @@ use super::cadence::{Cadence, WINDOW};
 use super::connections::{AFTER_REFUSAL, AFTER_SILENCE};
 use super::stalls::DRAIN;
 use super::writes::{Flow, Gap, Spell};
-use super::{SAMPLE, Session, moment};
+use super::{SAMPLE, Session, hint, moment};
 use crate::impact::STALL;
 use crate::impact::served::{Finding, FindingKind};
 use crate::impact::state::State;
@@ -20,8 +20,6 @@ use crate::verdict::losses::Losses;
 const IN_FLIGHT: Span = Span::from_secs(30);
 /// Fewer missing records than this are within the error of a rate.
 const MIN_EXPIRED: u64 = 5;
-/// Part of the `client.id` of Kafka Connect's source tasks, which never finish by themselves.
-const SOURCE_TASK: &str = "connector-producer-";
 
 impl Session {
     pub(super) fn producer_findings(&self, losses: &Losses, state: &State) -> Vec<Finding> {
@@ -149,15 +147,13 @@ impl Writer<'_> {
     fn silence(&self) -> Option<Finding> {
         let Self { session, state, client, .. } = *self;
         let last = self.sends.last_until(Instant::MAX)?;
-        let is_task = self.name().contains(SOURCE_TASK);
         let has_failed = |gap: &Gap| gap.resumed.is_none() && gap.pending.is_some();
         let is_final = |(flow, gap): &(&Flow, &Gap)| {
             let is_steady =
                 flow.interrupted_rate(gap).is_some() || gap.pending.and(self.sends.rate(gap.from)).is_some();
-            let slack = if is_task { WINDOW } else { DRAIN };
             is_steady
                 && gap.spells.first().is_some_and(|spell| self.sends.is_active(spell.from))
-                && gap.spells.last().is_some_and(|spell| last <= spell.until + slack)
+                && gap.spells.last().is_some_and(|spell| last <= spell.until + DRAIN)
         };
         let (_, gap) = self.gaps().filter(is_final).max_by_key(|(_, gap)| (has_failed(gap), gap.resumed.is_none()))?;
         let spells = || self.gaps().filter(is_final).flat_map(|(_, gap)| &gap.spells);
@@ -186,21 +182,11 @@ impl Writer<'_> {
             evidence += &format!(" {broker} stayed out of reach, so a new producer that knows only it cannot connect.");
             fix = format!("List brokers of several sites in bootstrap.servers. {fix}");
         }
-        if is_task {
-            "Check the task's status. After a worker has dropped out of its group, Connect withholds its tasks for \
-             scheduled.rebalance.max.delay.ms (5 min by default)."
-                .clone_into(&mut fix);
-        } else if !has_failed(gap) {
-            fix += " If it had finished its work, close it.";
-        }
-        // A batch job may finish during a fault. It then gets its last acknowledgements, or closes its producer.
+        let finding =
+            Finding::new(FindingKind::SilentProducer, last, self.stopped(last), self.blame(evidence, gap), &fix);
+        // Only a record without an acknowledgement proves that the producer had not finished.
         let has_given_up = session.writes.unacknowledged.values().any(|(key, at)| key.0 == client && *at >= gap.from);
-        let degrades = is_task || has_given_up || gap.resumed.is_none() && exit.is_none();
-        let evidence = self.blame(evidence, gap);
-        Some(Finding {
-            degrades,
-            ..Finding::new(FindingKind::SilentProducer, last, self.stopped(last), evidence, &fix)
-        })
+        Some(if has_given_up { finding } else { hint(finding, "it may have had nothing to send") })
     }
 
     /// Finds records that are missing from a steady stream.
@@ -221,7 +207,7 @@ impl Writer<'_> {
         let fix = "Set delivery.timeout.ms (message.timeout.ms in librdkafka) above the longest stall, and check the \
                    result of every send.";
         let finding = Finding::new(FindingKind::ExpiredRecords, gap.from, text, self.blame(evidence, gap), fix);
-        Some(Finding { records: Some(records), ..finding })
+        Some(Finding { records: Some(records), ..hint(finding, "the rate may have changed") })
     }
 
     /// Finds the records that a producer's queue lacked after a gap. An application that blocks in `send()` leaves no

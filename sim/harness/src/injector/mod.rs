@@ -3,6 +3,8 @@
 //! The gap between a commit and the write that it should have waited for is usually a few milliseconds. To hit it, the
 //! injector delays an instance's requests, as a slow network would, and drops them if the instance ends meanwhile.
 
+mod rejections;
+
 use std::collections::{BTreeSet, VecDeque};
 use std::io;
 
@@ -20,6 +22,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 use kafka_protocol::messages::ApiKey;
 
+use self::rejections::Rejections;
 use crate::ledger::Ledger;
 use crate::plan::{Case, Failure, InstanceFailure, Settings};
 use crate::process::Signal;
@@ -58,6 +61,7 @@ pub(crate) struct Injector<'a> {
     delayed: Vec<(Socket, Bytes)>,
     /// The time at which the first was delayed, or at which the wait for it ended.
     delayed_since: Option<Span>,
+    rejections: Rejections,
     /// Whether the failure has begun.
     pub(crate) has_struck: bool,
     pub(crate) is_over: bool,
@@ -105,6 +109,7 @@ impl<'a> Injector<'a> {
             delayed_apis,
             delayed: Vec::new(),
             delayed_since: None,
+            rejections: Rejections::new(settings, ledger),
             has_struck: matches!(case.failure, Failure::None | Failure::Backlog),
             is_over: false,
         }
@@ -144,6 +149,10 @@ impl<'a> Injector<'a> {
         match case.failure {
             _ if self.is_over => {}
             Failure::Instance(failure) => return self.fail_instance(failure, supervisor, ledger, now),
+            Failure::WritesRejected => {
+                self.is_over = self.rejections.advance(session, supervisor, ledger);
+                (self.has_struck, self.window.ended) = (!ledger.rejected_topics.is_empty(), now);
+            }
             _ if !self.has_struck && !self.strike(supervisor, ledger, now) => {}
             Failure::WritesStalled if now >= self.window.ended => {
                 (self.is_over, self.delayed_apis) = (true, &[]);

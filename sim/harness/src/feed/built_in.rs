@@ -1,6 +1,6 @@
-//! Writes the numbered input records.
+//! Writes the input records of `--input-value`.
 //!
-//! The feed is an idempotent producer with `acks=all` inside `sim`. It learns of a new leader at once, and writes from
+//! This is an idempotent producer with `acks=all` inside `sim`. It learns of a new leader at once, and writes from
 //! any site that reaches it, so input stalls only while the cluster cannot accept it.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -19,12 +19,11 @@ use kafka_protocol::messages::{InitProducerIdRequest, ProduceRequest, RequestHea
 use kafka_protocol::protocol::{Encodable, Request, StrBytes};
 use kafka_protocol::records::{Compression, Record, RecordBatchEncoder, RecordEncodeOptions, TimestampType};
 
+use super::CLIENT_ID;
 use crate::ids::id;
 use crate::plan::Input;
 use crate::supervisor::Endpoint;
 
-/// The feed's `client.id`.
-pub(crate) const CLIENT_ID: &str = "faultline-feed";
 /// The feed's sockets are numbered from here, and real ones from 0.
 const FIRST_SOCKET: u64 = 1 << 48;
 /// Size of a batch's values, after which no record is added. It is the Java producer's `batch.size`.
@@ -33,7 +32,7 @@ const RETRY_BACKOFF: Span = Span::from_ms(250);
 const REQUEST_TIMEOUT_MS: i32 = 30_000;
 
 #[derive(Debug)]
-pub(crate) struct Feed<'a> {
+pub(super) struct Producer<'a> {
     input: &'a Input,
     topic: String,
     /// The brokers by their process names.
@@ -44,16 +43,13 @@ pub(crate) struct Feed<'a> {
     origin_ms: u64,
     writers: Vec<Writer>,
     last_socket: u64,
-    next: Span,
-    /// The creation time of each record, by its number.
-    pub(crate) created: Vec<Span>,
 }
 
 /// The producer of one partition. It has at most one request in flight.
 #[derive(Debug, Default)]
 struct Writer {
-    /// The numbers of the unacknowledged records.
-    queue: VecDeque<usize>,
+    /// The numbers and the creation times of the unacknowledged records.
+    queue: VecDeque<(usize, Span)>,
     /// Number of them that are in the current batch, which a retry must repeat exactly.
     batch: usize,
     producer: Option<ProducerId>,
@@ -65,46 +61,38 @@ struct Writer {
     error: Option<ErrorCode>,
 }
 
-impl<'a> Feed<'a> {
-    pub(crate) fn new(input: &'a Input, scenario: &Scenario, endpoints: Vec<Endpoint>, origin_ms: u64) -> Self {
+impl<'a> Producer<'a> {
+    pub(super) fn new(input: &'a Input, scenario: &Scenario, endpoints: Vec<Endpoint>, origin_ms: u64) -> Self {
         let deployment = scenario.deployment();
         let named = |id| Some((deployment.name(deployment.broker(id)?).to_owned(), id));
         Self {
             input,
-            topic: scenario.workload.topic_name(input.topic),
+            topic: scenario.workload.topic_name(input.topics[0]),
             brokers: scenario.cluster.kafka.brokers.iter().filter_map(|broker| named(broker.id)).collect(),
             endpoints,
             origin_ms,
-            writers: (0..scenario.workload.partitions_of(input.topic)).map(|_| Writer::default()).collect(),
+            writers: (0..scenario.workload.partitions_of(input.topics[0])).map(|_| Writer::default()).collect(),
             last_socket: FIRST_SOCKET,
-            next: Span::ZERO,
-            created: Vec::new(),
         }
     }
 
-    /// Creates the records that are due, at `factor` times the usual rate.
-    pub(crate) fn create(&mut self, now: Span, factor: u64) {
-        while self.next <= now {
-            let number = self.created.len();
-            let partition = number % self.writers.len();
-            self.writers[partition].queue.push_back(number);
-            self.created.push(now);
-            self.next += Span::from_secs(1) / (u64::from(self.input.rate) * factor);
-        }
+    pub(super) fn push(&mut self, number: usize, now: Span) {
+        let partition = number % self.writers.len();
+        self.writers[partition].queue.push_back((number, now));
     }
 
     /// Returns the number of records from before `cutoff` that are still unacknowledged, and the last error for them.
-    pub(crate) fn unaccepted(&self, cutoff: Span) -> (u64, Option<ErrorCode>) {
+    pub(super) fn unaccepted(&self, cutoff: Span) -> (u64, Option<ErrorCode>) {
         let queued = self.writers.iter().flat_map(|writer| &writer.queue);
-        let count = queued.filter(|number| self.created[**number] <= cutoff).count();
+        let count = queued.filter(|(_, created)| *created <= cutoff).count();
         (count as u64, self.writers.iter().find_map(|writer| writer.error))
     }
 
     /// Connects to the leaders, and returns the frames to send now.
-    pub(crate) fn frames(&mut self, session: &mut Session, now: Span) -> io::Result<Vec<(Socket, Bytes)>> {
+    pub(super) fn frames(&mut self, session: &mut Session, now: Span) -> io::Result<Vec<(Socket, Bytes)>> {
         let has_work = |partition: &TopicPartition| {
             let writer =
-                self.writers.get(usize::from(partition.partition)).filter(|_| partition.topic == self.input.topic);
+                self.writers.get(usize::from(partition.partition)).filter(|_| partition.topic == self.input.topics[0]);
             writer.is_some_and(|writer| !writer.queue.is_empty() && writer.not_before <= now)
         };
         let leaders = session.leaders().filter(|(partition, _)| has_work(partition));
@@ -148,7 +136,7 @@ impl<'a> Feed<'a> {
         if writer.batch == 0 {
             writer.batch = writer.queue.len().min(BATCH_BYTES.div_ceil(self.input.value.len() + 32));
         }
-        let record = |(index, number): (i32, &usize)| Record {
+        let record = |(index, (number, created)): (i32, &(usize, Span))| Record {
             transactional: false,
             control: false,
             delete_horizon: false,
@@ -158,7 +146,7 @@ impl<'a> Feed<'a> {
             timestamp_type: TimestampType::Creation,
             offset: index.into(),
             sequence: writer.sequence + index,
-            timestamp: (self.origin_ms + self.created[*number].as_ms()).cast_signed(),
+            timestamp: (self.origin_ms + created.as_ms()).cast_signed(),
             key: Some(id(*number).to_string().into()),
             value: Some(self.input.value.replace("{id}", &id(*number).to_string()).into()),
             headers: Default::default(),
@@ -177,7 +165,7 @@ impl<'a> Feed<'a> {
     }
 
     /// Handles a response, if it is for the feed.
-    pub(crate) fn on_response(&mut self, socket: Socket, response: &Response, now: Span) {
+    pub(super) fn on_response(&mut self, socket: Socket, response: &Response, now: Span) {
         let Some(writer) = self.writers.iter_mut().find(|writer| writer.socket == Some(socket)) else { return };
         writer.is_waiting = false;
         writer.error = None;
