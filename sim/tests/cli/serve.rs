@@ -183,6 +183,38 @@ fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure()
 }
 
 #[test]
+fn tests_on_a_shared_cluster_get_their_own_verdicts_and_no_invented_topics() {
+    let dir = test_dir();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    command.current_dir(dir.path()).args(["serve", "--fixture=run", "--fixture-protocol=2"]);
+    let mut server = Server::spawn(command.stdin(Stdio::piped()));
+    assert_eq!(server.ok("GET /status", "")["leaders"].to_string(), "{}");
+
+    // Whether the test injects a fault and has a connection rejected, and whether it passes.
+    for (name, has_fault, is_rejected, passes) in
+        [("plain", false, true, true), ("guilty", true, true, false), ("innocent", true, false, true)]
+    {
+        let mut stream = connect(server.broker("1"));
+        assert_answers(&stream);
+        if is_rejected {
+            stream.write_all(b"\0\0\0\x0a\0\x7f\0\x01\0\0\0\x07\0\0").unwrap();
+            assert_eq!(stream.read(&mut [0]).unwrap(), 0);
+        }
+        if has_fault {
+            server.ok("POST /faults", r#"{"fault": "pause", "process": "broker3"}"#);
+        }
+        writeln!(server.child.stdin.as_ref().unwrap(), "passed {name}").unwrap();
+        let answer: Value = serde_json::from_str(&(&mut server.output).lines().next().unwrap().unwrap()).unwrap();
+        assert_eq!(answer["passed"], passes, "{name}: {answer}");
+        assert_eq!(server.ok("GET /status", "")["faults"].to_string(), "[]");
+    }
+
+    assert!(server.child.wait().unwrap().success());
+    let kept = Vec::from_iter(dir.path().join("faultline-failures").read_dir().unwrap().flatten());
+    assert!(kept.len() == 2 && kept.iter().all(|file| file.file_name().to_string_lossy().starts_with("guilty")));
+}
+
+#[test]
 fn a_bad_frame_closes_only_its_own_connection() {
     let dir = test_dir();
     let server = Server::start(dir.path(), &[]);

@@ -14,6 +14,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::anyhow;
 use faultline_gateway::net::{Addresses, Control, Options, Server};
+use faultline_gateway::session::Session;
 use faultline_gateway::timeline::Line;
 use faultline_gateway::verdict::Verdict;
 use faultline_record::file::{self, write_whole};
@@ -21,6 +22,7 @@ use faultline_report::report::answer::Status;
 use faultline_report::report::command::command;
 use faultline_report::report::gates::Gates;
 use faultline_report::report::{text, verdict};
+use faultline_run::run::live::Recording;
 use faultline_scenario::applications::Served;
 use faultline_scenario::nearest;
 use faultline_scenario::nearest::after_hint;
@@ -38,6 +40,7 @@ use super::{Exit, Failure, output, recording, signal};
 const DEFAULT_SCENARIO: &str = "kraft-stretch-cluster";
 /// The default of `--fixture`, which survives the loss of any site.
 const TEST_SCENARIO: &str = "three-zones";
+const REBALANCE_DELAY: &str = "group.initial.rebalance.delay.ms";
 
 /// Serves a session and prints its verdict.
 ///
@@ -49,7 +52,7 @@ pub(super) fn serve(args: &ServeArgs, more: &MoreArgs, gates: &Gates) -> Result<
     let (options, credentials) = options(args, gates)?;
     let server = Server::bind(&served, options).map_err(|error| Failure::Input(error.to_string()))?;
     let addresses = server.addresses().clone();
-    let fixture = Fixture::start(&more.test)?;
+    let fixture = Fixture::start(&more.test, args, gates)?;
     let mut console = Console { args, interrupted: signal::with_hangup()?, application: None, fixture, error: None };
     args.addresses.iter().try_for_each(|path| write_json(path, &addresses_json(&addresses, &credentials)))?;
     console.announce(&served, &addresses, &credentials, site);
@@ -61,12 +64,10 @@ pub(super) fn serve(args: &ServeArgs, more: &MoreArgs, gates: &Gates) -> Result<
     console.error.map_or(Ok(()), Err)?;
     let was_interrupted = console.interrupted.load(Ordering::Relaxed);
     let status = console.application.map(Application::finish).transpose()?;
-    let mut verdict = Verdict::of(recording, args.seed, gates).map_err(|error| anyhow!(error))?;
-    let policy = crate::gate::policy();
-    verdict.report.result.deny(|id| policy.denies_without_gate(id));
     if let Some(fixture) = console.fixture {
-        return fixture.finish(args, gates, &verdict);
+        return fixture.finish(args, recording);
     }
+    let verdict = replay(recording, args.seed, gates)?;
     let exit = match (verdict.report.result.status(), status) {
         // Ctrl-C is the normal end of a session without a command.
         (_, Some(_)) if was_interrupted => Exit::Interrupted,
@@ -75,6 +76,13 @@ pub(super) fn serve(args: &ServeArgs, more: &MoreArgs, gates: &Gates) -> Result<
         _ => Exit::Clean,
     };
     report(args, &verdict, status, exit)
+}
+
+fn replay(recording: Recording, seed: u64, gates: &Gates) -> Result<Verdict, Failure> {
+    let mut verdict = Verdict::of(recording, seed, gates).map_err(|error| anyhow!(error))?;
+    let policy = crate::gate::policy();
+    verdict.report.result.deny(|id| policy.denies_without_gate(id));
+    Ok(verdict)
 }
 
 fn choose(args: &ServeArgs, more: &MoreArgs) -> Result<Served, Failure> {
@@ -92,6 +100,17 @@ fn choose(args: &ServeArgs, more: &MoreArgs) -> Result<Served, Failure> {
     }
     let mut served = scenario.for_applications(args.seed).map_err(Failure::Input)?;
     topics::add(&mut served.scenario, &more.topic, "--topic")?;
+    let is_imported = args.cluster.has_files();
+    let is_built_in = !is_imported && !args.scenario.as_ref().is_some_and(|name| Path::new(name).is_file());
+    if is_imported || is_built_in && more.test.is_plain() {
+        topics::remove_unnamed(&mut served);
+    }
+    if is_built_in && more.test.is_plain() && !chosen.words.iter().any(|word| word.contains(REBALANCE_DELAY)) {
+        // Kafka's sample configuration, its containers and the embedded brokers all do the same.
+        for broker in &mut served.scenario.cluster.kafka.brokers {
+            broker.config.group_initial_rebalance_delay_ms = 0;
+        }
+    }
     chosen.remarks.extend(served.remarks.iter().cloned());
     chosen.remarks.iter().filter(|_| !args.quiet).for_each(output::print_stderr);
     Ok(served)
@@ -218,10 +237,16 @@ impl Control for Console<'_> {
         }
     }
 
+    fn poll(&mut self, session: &mut Session) {
+        if let Some(Err(error)) = self.fixture.as_mut().map(|fixture| fixture.poll(session)) {
+            self.error = Some(error);
+        }
+    }
+
     fn should_stop(&mut self) -> bool {
         let is_interrupted = self.interrupted.load(Ordering::Relaxed);
         let Some(application) = &mut self.application else {
-            return is_interrupted || self.fixture.as_ref().is_some_and(Fixture::has_ended);
+            return is_interrupted || self.error.is_some() || self.fixture.as_ref().is_some_and(Fixture::has_ended);
         };
         // Keep serving while the command shuts down, so that it can flush its records and leave its group.
         let terminated = if is_interrupted { application.terminate() } else { Ok(()) };

@@ -1,6 +1,7 @@
 //! `sim serve --topic`: topics that exist before the first client connects.
 
 use faultline_scenario::Scenario;
+use faultline_scenario::applications::Served;
 use faultline_scenario::workload::TopicSpec;
 use faultline_types::kafka::dynamic_config::Properties;
 
@@ -50,4 +51,11 @@ pub(crate) fn add(scenario: &mut Scenario, added: &[NewTopic], context: &str) ->
     let topics = workload.named_topics.iter().cloned().chain(added.iter().map(spec)).collect();
     workload.set_topics(topics);
     crate::plan::read_back(scenario, context).map(drop)
+}
+
+/// Removes the topics that exist only for simulated clients, unless a fault or a mirror may need them.
+pub(super) fn remove_unnamed(Served { scenario, schedule, .. }: &mut Served) {
+    if scenario.workload.named_topics.is_empty() && schedule.faults.is_empty() && scenario.mirrors.is_empty() {
+        scenario.workload.topics = 0;
+    }
 }

@@ -50,3 +50,22 @@ func TestNoAcknowledgedOrderIsLost(t *testing.T) {
 	heal()
 	flush(t, producer)
 }
+
+func TestASharedClusterKeepsItsRecords(t *testing.T) {
+	shared, err := faultline.Share(t.Name(), faultline.Options{Scenario: "one-broker", Topics: []string{"orders"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for offset, name := range []string{"first", "second"} {
+		t.Run(name, func(t *testing.T) {
+			producer := newProducer(t, shared.Use(t).Brokers())
+			record, err := producer.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).First()
+			if err != nil || record.Offset != int64(offset) {
+				t.Errorf("offset %d, error %v", record.Offset, err)
+			}
+		})
+	}
+	if err := shared.Close(); err != nil {
+		t.Error(err)
+	}
+}
