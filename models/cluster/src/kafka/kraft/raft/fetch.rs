@@ -51,7 +51,7 @@ impl Raft {
         let response = self.answer_fetch(ctx, fetch);
         let waits = match &response.answer {
             RaftAnswer::Fetch { diverging: None, batches, high_watermark: known } => {
-                let high_watermark_changed = self.spec.rules.wake_on_high_watermark && *known > high_watermark;
+                let high_watermark_changed = self.follows_high_watermark()(replica) && *known > high_watermark;
                 response.error == ErrorCode::None && batches.is_empty() && !high_watermark_changed
             }
             _ => false,
@@ -156,9 +156,15 @@ impl Raft {
         }
         self.complete_change(ctx);
         self.complete_upgrade(ctx);
-        if self.spec.rules.wake_on_high_watermark {
-            self.wake_fetches(ctx, |waiting| waiting.fetch.high_watermark < Some(value));
-        }
+        let follows = self.follows_high_watermark();
+        self.wake_fetches(ctx, |waiting| follows(waiting.fetch.replica) && waiting.fetch.high_watermark < Some(value));
+    }
+
+    /// Returns a test of whether a replica learns of a new high watermark at once. The broker of the leader's own node
+    /// always does, because in Kafka the two share one Raft client.
+    fn follows_high_watermark(&self) -> impl Fn(Replica) -> bool + use<> {
+        let (all_do, own_broker) = (self.spec.rules.wake_on_high_watermark, -1 - self.spec.me.0);
+        move |replica| all_do || replica.node.0 == own_broker
     }
 
     /// Completes the delayed fetches that may now have a result, without waiting for the disk.

@@ -57,8 +57,8 @@ use crate::messages::{Ctx, Message, Timer};
 /// The configuration of a quorum node.
 #[derive(Clone, Debug, Hash)]
 pub struct RaftSpec {
-    /// `node.id`. A combined node is modelled as two processes: the controller is the voter, and the broker uses an id
-    /// that no voter has.
+    /// `node.id`. A combined node is modelled as two processes: the controller is the voter, and the broker uses the id
+    /// `-1 - node.id`, which no voter has.
     pub me: BrokerId,
     /// The addresses of all controllers, including non-voters.
     pub controllers: Addresses,
