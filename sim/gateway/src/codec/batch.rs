@@ -19,11 +19,11 @@ use super::reader::Reader;
 pub(super) const LEADER_EPOCH_AT: usize = 12;
 pub(super) const CRC_AT: usize = 17;
 pub(super) const ATTRIBUTES_AT: usize = 21;
-const MAX_TIMESTAMP_AT: usize = 35;
+pub(super) const MAX_TIMESTAMP_AT: usize = 35;
 pub(super) const RECORDS_AT: usize = 61;
 
 pub(super) const CODEC_MASK: i16 = 0x07;
-const LOG_APPEND_TIME: u8 = 0x08;
+pub(super) const LOG_APPEND_TIME: u8 = 0x08;
 pub(super) const TRANSACTIONAL: i16 = 0x10;
 pub(super) const CONTROL: i16 = 0x20;
 

@@ -24,6 +24,10 @@ pub(super) fn config_source(source: i8, version: i16) -> i8 {
 #[rustfmt::skip]
 pub(super) fn response(key: ApiKey) -> Option<&'static [Field]> {
     const LAYOUTS: &[(ApiKey, &[Field])] = &[
+        (ApiKey::Produce, &[Array(&[Text, Array(&[Fixed(14), Since(2, &Fixed(8))])]), Since(1, &Fixed(4))]),
+        (ApiKey::Fetch, &[Since(1, &Fixed(4)), Array(&[
+            Text, Array(&[Fixed(14), Since(4, &Fixed(8)), Since(4, &Array(&[Fixed(16)])), Bytes]),
+        ])]),
         // Version 0 has a list of offsets.
         (ApiKey::ListOffsets, &[Array(&[Text, Array(&[Fixed(6), Since(1, &Fixed(8)), Filled(0..=0, &[0, 0, 0, 1]), Fixed(8)])])]),
         (ApiKey::CreateTopics, &[Since(2, &Fixed(4)), Array(&[Text, Fixed(2), Since(1, &Text)])]),
@@ -58,6 +62,12 @@ impl<'a> Conversion<'a> {
                 let length = self.copy(2)?.short()?;
                 self.copy(length.max(0) as usize)?;
             }
+            Bytes => {
+                let length = self.copy(4)?.int()?;
+                self.copy(length.max(0) as usize)?;
+            }
+            // A null string.
+            Since(first, Text) if self.from < *first && self.to >= *first => self.out.extend([0xff; 2]),
             Array(element) => {
                 for _ in 0..self.copy(4)?.int()? {
                     element.iter().try_for_each(|field| self.field(field))?;
@@ -69,7 +79,7 @@ impl<'a> Conversion<'a> {
                 (false, true) => self.out.extend_from_slice(bytes),
                 (is_read, is_written) => self.optional(&Fixed(bytes.len()), is_read, is_written)?,
             },
-            Bytes | Optional(_) => unreachable!("no converted message has such a field"),
+            Optional(_) => unreachable!("no converted message has such a field"),
         }
         Some(())
     }

@@ -15,6 +15,7 @@ mod features;
 mod fetch_sessions;
 mod legacy;
 pub mod log;
+mod message_sets;
 pub mod mirrored;
 mod names;
 mod pattern;
@@ -39,6 +40,7 @@ use faultline_types::kafka::dynamic_config::DynamicConfigs;
 use faultline_types::kafka::protocol::{Request, Response};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
+use kafka_protocol::ResponseError;
 use kafka_protocol::messages::{ApiKey, RequestHeader, ResponseHeader};
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion};
 
@@ -112,6 +114,8 @@ pub struct Call {
     attempts: Vec<Attempt>,
     /// The batches that [`Codec::reject_next_batch`] has taken out of it.
     rejected: Vec<(TopicPartition, Bytes)>,
+    /// The permanent error of a batch that the gateway has refused by itself.
+    pub refusal: Option<ResponseError>,
     /// The changes of topics that must reach the broker before it responds.
     pub awaited: Vec<Awaited>,
 }
@@ -148,7 +152,7 @@ impl fmt::Debug for Call {
 
 impl Call {
     fn new(requests: Vec<Request>, respond: Option<Respond>) -> Self {
-        Self { requests, respond, attempts: Vec::new(), rejected: Vec::new(), awaited: Vec::new() }
+        Self { requests, respond, attempts: Vec::new(), rejected: Vec::new(), refusal: None, awaited: Vec::new() }
     }
 
     /// Iterates over the batches of a Produce request.
@@ -327,7 +331,15 @@ impl Codec {
             Some((api, versions)) if api.key == ApiKey::ApiVersions && version > *versions.end() => {
                 return Ok(api::cluster::unsupported_api_versions(header(api.key)));
             }
-            Some((api, versions)) if versions.contains(&version) && api.is_served(version) => *api,
+            Some((api, versions))
+                if !versions.contains(&version) || self.versions.is_kafka_4 && version < legacy::oldest(api.key) =>
+            {
+                return Err(protocol_error(format_args!(
+                    "this Kafka release does not support version {version} of {:?}",
+                    api.key
+                )));
+            }
+            Some((api, _)) if api.is_served(version) => *api,
             _ => {
                 if let Ok(api) = ApiKey::try_from(key) {
                     self.note(format!("version {version} of {api:?}, for which a client's connection was closed"));

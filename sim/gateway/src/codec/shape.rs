@@ -60,10 +60,10 @@ const PRODUCER: Field = Fixed(10);
 #[rustfmt::skip]
 pub(super) const APIS: &[Api] = &[
     Api { key: ApiKey::Produce, versions: 0..=13, fields: &[
-        Text, Fixed(6), Array(&[In(0..=12, &Text), Since(13, &UUID), Array(&[Fixed(4), Bytes])]),
+        Since(3, &Text), Fixed(6), Array(&[In(0..=12, &Text), Since(13, &UUID), Array(&[Fixed(4), Bytes])]),
     ] },
     Api { key: ApiKey::Fetch, versions: 0..=18, fields: &[
-        In(0..=14, &Fixed(4)), Fixed(13), Since(7, &Fixed(8)),
+        In(0..=14, &Fixed(4)), Fixed(8), Filled(3..=18, &i32::MAX.to_be_bytes()), Filled(4..=18, &[0]), Since(7, &Fixed(8)),
         Array(&[
             In(0..=12, &Text), Since(13, &UUID),
             Array(&[Fixed(16), Since(5, &Fixed(8)), Since(9, &Fixed(4)), Since(12, &Fixed(4))]),
@@ -185,9 +185,6 @@ impl Api {
     /// Returns whether a version is answered. The others are advertised only because Kafka has them.
     pub(super) fn is_served(&self, version: i16) -> bool {
         match self.key {
-            // Older ones have the message formats from before Kafka 0.11.
-            ApiKey::Produce => version >= 3,
-            ApiKey::Fetch => version >= 4,
             // Version 0 keeps offsets in ZooKeeper.
             ApiKey::OffsetCommit | ApiKey::OffsetFetch => version >= 1,
             // Only brokers send the others.

@@ -167,8 +167,8 @@ const LAST_WITH_ZOOKEEPER: &str = "3.9.0";
 #[derive(Debug)]
 pub(super) struct Versions {
     pub(super) apis: Vec<(&'static Api, RangeInclusive<i16>)>,
-    /// Whether KIP-848 is enabled. Kafka 3 advertises its APIs, and refuses them by default.
-    pub(super) has_consumer_protocol: bool,
+    /// Whether the oldest versions are gone and KIP-848 is enabled. Kafka 3 advertises the latter's APIs, but refuses them.
+    pub(super) is_kafka_4: bool,
     /// Whether the controllers have stored `min.insync.replicas` as the cluster's default (KIP-966).
     pub(super) stores_min_isr: bool,
     pub(super) features: Features,
@@ -199,7 +199,7 @@ impl Versions {
                 .filter(|api| kafka.is_kraft() || !KRAFT_ONLY.contains(&api.key))
                 .filter_map(offered)
                 .collect(),
-            has_consumer_protocol: has("4.0.0"),
+            is_kafka_4: has("4.0.0"),
             stores_min_isr: has("4.1.0"),
             features: Features::of(kafka, has),
             properties: Definitions::of(has),

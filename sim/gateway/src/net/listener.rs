@@ -13,10 +13,11 @@ use tokio::sync::watch;
 const BACKLOG: i32 = 1_024;
 /// Pause after an error, such as too many open files.
 const RETRY: Duration = Duration::from_millis(100);
-/// The kernel does not report the connections that it refuses. The port of a broker that is down therefore alternates between
-/// refusing them, and accepting them so that the session can count and reset them.
-const REFUSING: Duration = Duration::from_secs(2);
-const COUNTING: Duration = Duration::from_secs(1);
+/// The kernel does not report the connections that it refuses. The port of a broker that is down therefore refuses them for
+/// this long, and then accepts one, which the session counts and resets.
+const FIRST_REFUSALS: Duration = Duration::from_secs(2);
+/// The same after a counted attempt. Some clients try another broker only after a refusal, and retry within this time.
+const LATER_REFUSALS: Duration = Duration::from_secs(6);
 /// Connections that fill an accept queue of length 0. Linux needs one; the others are for kernels that round up.
 const FILLERS: usize = 3;
 
@@ -78,10 +79,6 @@ async fn hold(
         return std::future::pending().await;
     }
     SockRef::from(&*listener).listen(BACKLOG)?;
-    accept(listener, accepted).await
-}
-
-async fn accept(listener: &TcpListener, accepted: &impl Fn(io::Result<TcpStream>)) -> io::Result<()> {
     loop {
         accepted(Ok(listener.accept().await?.0));
     }
@@ -92,6 +89,7 @@ async fn refuse(
     address: SocketAddr,
     accepted: &impl Fn(io::Result<TcpStream>),
 ) -> io::Result<()> {
+    let mut pause = FIRST_REFUSALS;
     loop {
         // A child process has a copy of the socket until its `exec`, which would keep listening. Only Linux can end that.
         if let Some(old) = listener.take()
@@ -100,13 +98,12 @@ async fn refuse(
             SockRef::from(&old).shutdown(std::net::Shutdown::Read)?;
         }
         let reserved = bind(address)?;
-        tokio::time::sleep(REFUSING).await;
+        tokio::time::sleep(pause).await;
 
         reserved.listen(BACKLOG)?;
         let listener = listener.insert(TcpListener::from_std(reserved.into())?);
-        if let Ok(failure) = tokio::time::timeout(COUNTING, accept(listener, accepted)).await {
-            return failure;
-        }
+        accepted(Ok(listener.accept().await?.0));
+        pause = LATER_REFUSALS;
     }
 }
 

@@ -208,6 +208,10 @@ impl Session {
         for payload in call.payloads() {
             self.watchers.tap.push(|| Tapped::Payload { socket, payload });
         }
+        if let Some(error) = call.refusal {
+            let name = &self.live.applications().clients[usize::from(client)].client_id;
+            self.rejections.add(&format!("{name}@{}", self.sites[site].name), &format!("they got {error}"), 0);
+        }
         let requests = std::mem::take(&mut call.requests);
         match call.is_answered() {
             true => connection.calls.push_back((call, requests.len())),

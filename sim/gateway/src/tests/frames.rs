@@ -159,6 +159,7 @@ fn a_corrupt_batch_is_refused_and_its_connection_stays_open() {
         ResponseError::InvalidRecord.code()
     );
     assert_eq!(rig.write(leader, -1, batch(&["a"])), (0, 0));
+    super::assert_prints(&rig.verdict(), &["DEGRADED", "writes of app@london rejected: they got CorruptMessage"]);
 }
 
 /// Overwrites, inserts or removes bytes. Extreme integers are the likeliest to reach a length or a count.

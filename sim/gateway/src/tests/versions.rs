@@ -149,6 +149,17 @@ fn kafka_3_answers_the_versions_that_kafka_4_has_removed() {
     );
     let described: &[&[u8]] = &[OFFSET_1, b"\0\0\xff\xff", PROPERTY, b"\0\x05false\0\x01\0"];
     check(leader, ApiKey::DescribeConfigs, 0, &[b"\0\0\0\x01", PROPERTY], described);
+    // A message set of format 0 with the value `b`.
+    let set = &[b"\0\0\0\x1b", OFFSET_1, b"\0\0\0\x0f\xc8\xd6\x6b\x88\0\0\xff\xff\xff\xff\0\0\0\x01\x62"].concat();
+    check(
+        leader,
+        ApiKey::Produce,
+        0,
+        &[b"\xff\xff\0\0\x75\x30", ORDERS, PARTITION_0, set],
+        &[ORDERS, PARTITION_0, b"\0\0", OFFSET_1],
+    );
+    let read: &[&[u8]] = &[&[0xff; 4], &[0; 8], ORDERS, PARTITION_0, OFFSET_1, b"\0\x01\0\0"];
+    check(leader, ApiKey::Fetch, 0, read, &[ORDERS, PARTITION_0, &[0; 9], b"\x02", set]);
     let group = super::requests::GROUP.as_bytes();
     let commit: &[&[u8]] =
         &[&[0, group.len() as u8], group, b"\xff\xff\xff\xff\0\0", ORDERS, PARTITION_0, OFFSET_1, &[0xff; 10]];

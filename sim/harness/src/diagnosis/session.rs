@@ -24,8 +24,9 @@ impl Diagnosis<'_> {
 
     /// Returns the cause of one of `symptoms` that applied longest, if it did for `at_least`.
     pub(super) fn cause_of(&self, symptoms: &[Symptom], at_least: Span) -> Option<Explanation> {
-        let all =
-            self.result.causes.iter().chain(&self.result.minor_causes).rev().filter(|cause| cause.id != CauseId::Stuck);
+        let all = self.result.causes.iter().chain(&self.result.minor_causes).rev();
+        // An instance whose host lost power has restarted elsewhere, as another client.
+        let all = all.filter(|cause| !matches!(cause.id, CauseId::Stuck | CauseId::ClientDown));
         let fitting = all.filter(|cause| symptoms.contains(&cause.explains) && cause.duration >= at_least);
         fitting.max_by_key(|cause| cause.duration).map(Explanation::from)
     }
@@ -53,7 +54,7 @@ impl Diagnosis<'_> {
     /// Adds the findings about single clients. With input, following its records gives more exact ones.
     pub(super) fn clients(&mut self) {
         if let Some(why) = self.refusal() {
-            self.add(Status::Degraded, "a client could not connect", why);
+            self.add(Status::Degraded, "a client was rejected", why);
         }
         if self.run.feed.is_some() {
             return;

@@ -75,6 +75,9 @@ pub(crate) fn explain(run: &Run, session: &Session, missing: &[&Trace]) -> Expla
         }
     };
     why.cause = format!("{name} {}", why.cause);
+    if !run.ledger.rejected_topics.is_empty() {
+        why.cause += " That followed a write that was rejected with INVALID_RECORD.";
+    }
     let began = run.injector.as_ref().map(|injector| injector.window.began);
     if let Some((at, error)) = process.last_error.filter(|(at, _)| Some(*at) >= began) {
         why.cause += &format!(" Its last error was {}, {} before the end.", error.name(), about(now - at));

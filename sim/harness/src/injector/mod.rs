@@ -36,6 +36,8 @@ const SHUTDOWN_DELAY: Span = Span::from_secs(2);
 const COMMIT_WAIT: Span = Span::from_secs(65);
 /// Factor by which the input rate rises before a kill after a commit, so that the kill finds work in progress.
 const BURST: u64 = 5;
+/// Time for which commits that leave no record behind are let through, in the hope of one that does.
+const SEARCH: Span = Span::from_secs(16);
 /// Length of a baseline with input.
 const BASELINE: Span = Span::from_secs(2);
 
@@ -62,6 +64,8 @@ pub(crate) struct Injector<'a> {
     /// The time at which the first was delayed, or at which the wait for it ended.
     delayed_since: Option<Span>,
     rejections: Rejections,
+    /// Whether the outputs show that a kill after the latest commit would lose nothing.
+    pub(crate) is_commit_safe: bool,
     /// Whether the failure has begun.
     pub(crate) has_struck: bool,
     pub(crate) is_over: bool,
@@ -109,6 +113,7 @@ impl<'a> Injector<'a> {
             delayed_apis,
             delayed: Vec::new(),
             delayed_since: None,
+            is_commit_safe: false,
             rejections: Rejections::new(settings, ledger),
             has_struck: matches!(case.failure, Failure::None | Failure::Backlog),
             is_over: false,
@@ -234,6 +239,7 @@ impl<'a> Injector<'a> {
             self.delayed_since.get_or_insert(now);
         }
         let last_commit = ledger.processes.get(&self.victim).and_then(|process| process.last_commit);
+        let earliest_commit = if self.is_commit_safe { Some(self.window.began + SEARCH) } else { self.delayed_since };
         let signal = match failure {
             InstanceFailure::Paused if now >= self.window.ended => {
                 self.is_over = true;
@@ -247,10 +253,10 @@ impl<'a> Injector<'a> {
             InstanceFailure::Killed => Some(Signal::Kill),
             InstanceFailure::Restarted => self.delayed_since.map(|_| Signal::Terminate),
             InstanceFailure::KilledBeforeCommit if !self.delayed.is_empty() => Some(Signal::Kill),
-            InstanceFailure::KilledAfterCommit if self.delayed_since.is_some() && last_commit >= self.delayed_since => {
+            InstanceFailure::KilledAfterCommit if earliest_commit.is_some() && last_commit >= earliest_commit => {
                 Some(Signal::Kill)
             }
-            _ if waited >= COMMIT_WAIT.min(self.settings.timeout) => {
+            _ if waited >= COMMIT_WAIT.min(self.settings.timeout).max(SEARCH * 2) => {
                 supervisor.note(now, format!("instance {instance} has not committed for {}", about(waited)));
                 Some(Signal::Kill)
             }

@@ -39,7 +39,7 @@ impl Rejections {
         waiting.sort_by_key(|topic| ledger.acknowledgements[topic].len());
         match &settings.input {
             Some(input) if !input.output_topics.is_empty() => {
-                waiting.retain(|topic| input.output_topics.contains(topic))
+                waiting.retain(|topic| input.output_topics.contains(topic));
             }
             input => {
                 waiting.retain(|topic| input.as_ref().is_none_or(|input| !input.topics.contains(topic)));

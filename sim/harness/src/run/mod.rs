@@ -29,6 +29,7 @@ use crate::injector::Injector;
 use crate::ledger::{Ledger, Pending};
 use crate::load::Overload;
 use crate::outcome::Outcome;
+use crate::plan::InstanceFailure::KilledAfterCommit;
 use crate::plan::{Case, Failure, Settings, broker_sites};
 use crate::process::raise_file_limit;
 use crate::progress::Progress;
@@ -144,6 +145,7 @@ pub(crate) struct Run<'a> {
     owners: BTreeMap<Socket, usize>,
     /// The session without the check's traffic.
     recording: Option<Recording>,
+    inspected_commit: Option<Span>,
     next_tick: Span,
     next_review: Span,
     stop: &'a AtomicBool,
@@ -186,6 +188,7 @@ impl<'a> Run<'a> {
             directory,
             owners: BTreeMap::new(),
             recording: None,
+            inspected_commit: None,
             next_tick: Span::ZERO,
             next_review: Span::ZERO,
             stop,
@@ -267,9 +270,39 @@ impl<'a> Run<'a> {
         })
     }
 
+    /// Tells the injector whether every record below a new commit has a result on its way.
+    fn inspect_commit(&mut self, now: Span) -> io::Result<()> {
+        let is_armed =
+            matches!((&self.phase, &self.case.failure), (Phase::Failing, Failure::Instance(KilledAfterCommit)));
+        let processes = || self.ledger.processes.values();
+        let latest = processes().filter_map(|process| process.last_commit).max();
+        // After a transaction the kill looks for offsets outside it, which the outputs do not show.
+        let uses_transactions = processes().any(|process| process.uses_transactions);
+        if !is_armed || !self.settings.has_output() || uses_transactions || latest == self.inspected_commit {
+            return Ok(());
+        }
+        self.inspected_commit = latest;
+        self.read_output_file(now)?;
+
+        let ledger = &self.ledger;
+        let joint = self.settings.input.as_ref().map_or(&[][..], |input| &input.joint_topics);
+        let is_safe = self.progress().missing(now, true).into_iter().all(|trace| {
+            let sent = ledger
+                .writes
+                .values()
+                .filter(|write| trace.number.is_some_and(|number| write.numbers.contains(&number)));
+            ledger.committed(trace.partition) <= Some(trace.offset) || sent.count() >= joint.len().max(1)
+        });
+        if let Some(injector) = &mut self.injector {
+            injector.is_commit_safe = is_safe;
+        }
+        Ok(())
+    }
+
     fn step(&mut self, session: &mut Session) -> io::Result<()> {
         let now = session.elapsed();
         self.follow(session);
+        self.inspect_commit(now)?;
         let mut frames = Vec::new();
         if let (Phase::Failing, Some(injector)) = (&self.phase, &mut self.injector) {
             frames = injector.advance(session, &mut self.supervisor, &self.ledger, &self.endpoints.refuges)?;

@@ -14,7 +14,7 @@ use crate::result::{Finding, Kind};
 
 /// Properties that requests and responses do not show.
 pub const NOT_CHECKED: [&str; 3] = [
-    "records that never left a client",
+    "records that never left a client, also if its attempts to connect went unseen",
     "whether the application processed the records that it fetched, or processed them twice",
     "duplicates that were sent again after their acknowledgement, by another client, or to another partition",
 ];

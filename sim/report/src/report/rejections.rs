@@ -11,7 +11,11 @@ pub(super) fn effects(scenario: &Scenario) -> Vec<Finding> {
     let mut effects = Vec::new();
     while let Some(Rejection { client, reason, .. }) = rest.first().copied() {
         let alike: Vec<_> = rest.extract_if(.., |it| it.reason == *reason).collect();
-        let connections = many(alike.iter().map(|it| it.connections).fold(0, u64::saturating_add), "connection");
+        let connections = match alike.iter().map(|it| it.connections).fold(0, u64::saturating_add) {
+            // The gateway answered with an error, and kept the connections open.
+            0 => "writes".to_owned(),
+            count => many(count, "connection"),
+        };
         let others = match alike.len() as u64 - 1 {
             0 => String::new(),
             others => format!(" and {}", many(others, "other client")),

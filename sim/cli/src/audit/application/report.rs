@@ -185,9 +185,9 @@ impl Report {
             None if self.outcomes.iter().any(|outcome| outcome.reordered.is_some()) => {
                 Some("the content of the results, and their order across output partitions; add --verify")
             }
-            None if self.settings.has_output() => {
-                Some("the content of the results (add --verify), and their order (add --feed with repeated keys)")
-            }
+            None if self.settings.has_output() => Some(
+                "the content of the results (add --verify), and their order (no two inputs had the same key; --feed can repeat keys)",
+            ),
             None => Some(
                 "whether fetched records were processed, and records that never left the application; add an output or --verify",
             ),

@@ -29,7 +29,7 @@ pub(super) fn describe(_: &mut Codec, header: &Header, request: ConsumerGroupDes
         let ids = metadata.partitions.iter().map(|it| (it.partition.topic, it.topic_id)).collect();
         let groups = request.group_ids.into_iter().zip(responses).map(|(name, response)| {
             let group = match described(Some(response)).as_deref() {
-                _ if !codec.versions.has_consumer_protocol => {
+                _ if !codec.versions.is_kafka_4 => {
                     DescribedGroup::default().with_error_code(ResponseError::UnsupportedVersion.code())
                 }
                 Ok([GroupDescription::Consumer(state), ..]) => description(codec, state, &ids),

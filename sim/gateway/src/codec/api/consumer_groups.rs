@@ -25,7 +25,7 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, mut request: Consume
         request.member_id = member_name(codec.groups.new_member());
     }
     let failed = |error| ConsumerGroupHeartbeatResponse::default().with_error_code(error);
-    if !codec.versions.has_consumer_protocol {
+    if !codec.versions.is_kafka_4 {
         return header.call(Vec::new(), move |_, _| failed(ResponseError::UnsupportedVersion.code()));
     }
     let heartbeat = match validate(&request).and_then(|()| convert(codec, header, &request)) {

@@ -21,7 +21,7 @@ use super::{UNEXPECTED, epoch, isolation, millis, offsets_topic};
 use crate::codec::batch::write_marker;
 use crate::codec::errors::code;
 use crate::codec::records::write_empty;
-use crate::codec::{Call, Caller, Codec, Header, names};
+use crate::codec::{Call, Caller, Codec, Header, message_sets, names};
 
 /// The default of the broker's `fetch.max.bytes`.
 const MAX_BYTES: i32 = 55 << 20;
@@ -56,6 +56,7 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
         let admitted: Vec<_> = topic.partitions.iter().map(|wanted| (wanted.partition, admit(wanted))).collect();
         topics.push((topic.topic, topic.topic_id, admitted));
     }
+    let to_convert = if version < 4 { partitions.clone() } else { BTreeMap::new() };
     let fetch = model::FetchRequest {
         replica: None,
         replica_epoch: None,
@@ -78,7 +79,7 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
         let hint = |fetched: &FetchedPartition| if version >= 16 { fetched.current_leader } else { None };
         let partition = |(index, admitted): (i32, Result<TopicPartition, ResponseError>)| {
             let failed = |error| PartitionData::default().with_error_code(error).with_high_watermark(-1);
-            let data = match admitted.map(|partition| fetched.get(&partition)) {
+            let mut data = match admitted.map(|partition| fetched.get(&partition)) {
                 Ok(Some(fetched)) if fetched.error == ErrorCode::None => records(
                     codec,
                     fetched,
@@ -95,6 +96,18 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
                 Ok(None) => failed(UNEXPECTED),
                 Err(error) => failed(error.code()),
             };
+            if let Some(wanted) = admitted.ok().and_then(|partition| to_convert.get(&partition)) {
+                let (batches, first) = (data.records.take().unwrap_or_default(), wanted.fetch_offset.cast_signed());
+                data = match message_sets::from_batches(
+                    batches,
+                    (version >= 2).into(),
+                    first,
+                    wanted.max_bytes as usize,
+                ) {
+                    Some(set) => data.with_records(Some(set)),
+                    None => failed(ResponseError::CorruptMessage.code()),
+                };
+            }
             data.with_partition_index(index)
         };
         let topic = |(name, id, partitions): (_, _, Vec<_>)| {

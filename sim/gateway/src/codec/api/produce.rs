@@ -14,7 +14,7 @@ use faultline_types::kafka::protocol::{self as model, ErrorCode, RecordBatch, Re
 use faultline_types::kafka::transaction::messages::TxnSender;
 use faultline_types::kafka::transaction::{ProducerEpoch, TxnPart};
 use faultline_types::time::Span;
-use kafka_protocol::ResponseError;
+use kafka_protocol::ResponseError::{self, UnknownServerError, UnknownTopicId, UnknownTopicOrPartition};
 use kafka_protocol::messages::produce_request::PartitionProduceData;
 use kafka_protocol::messages::produce_response::{
     LeaderIdAndEpoch, NodeEndpoint, PartitionProduceResponse, TopicProduceResponse,
@@ -26,7 +26,7 @@ use super::{UNEXPECTED, millis};
 use crate::codec::batch::{Batch, MAX_DECOMPRESSED};
 use crate::codec::records::{self, CODECS};
 use crate::codec::retries::Attempt;
-use crate::codec::{Call, Codec, Header};
+use crate::codec::{Call, Codec, Header, message_sets};
 
 /// Maximum number of records in one request. A compressed batch can claim any count, and each record takes memory.
 const MAX_RECORDS: usize = 500_000;
@@ -59,7 +59,15 @@ impl Admitted {
         data: PartitionProduceData,
     ) -> Result<TopicPartition, ResponseError> {
         let partition = codec.topics.data_partition(topic, data.index)?;
-        let batch = Batch::parse(data.records.unwrap_or_default(), codec.wall)?;
+        let mut records = data.records.unwrap_or_default();
+        if header.version < 3 && self.plain_bytes < MAX_PLAIN_BYTES {
+            let Some(converted) = message_sets::to_batch(&records, MAX_RECORDS - self.records) else {
+                self.plain_bytes += MAX_DECOMPRESSED;
+                return Err(ResponseError::CorruptMessage);
+            };
+            records = converted;
+        }
+        let batch = Batch::parse(records, codec.wall)?;
         if self.records + batch.records > MAX_RECORDS {
             codec.note(format!("a Produce request with more than {MAX_RECORDS} records got MESSAGE_TOO_LARGE"));
             return Err(ResponseError::MessageTooLarge);
@@ -182,6 +190,11 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
         topics.push((topic.name, topic.topic_id, partitions));
     }
     let Admitted { attempts, rejected, sender, keys, needs_keys, .. } = admitted;
+    // The brokers never see these, so no failed send shows them. An unknown topic may yet appear, and a full store has a note.
+    let errors = topics.iter().flat_map(|(.., partitions)| partitions).filter_map(|(_, result)| result.err());
+    let mut permanent =
+        errors.filter(|error| !matches!(error, UnknownTopicOrPartition | UnknownTopicId | UnknownServerError));
+    let refusal = if rejected.is_empty() { permanent.next() } else { None };
     let keys = if needs_keys { keys } else { Vec::new() };
     let batches: Vec<_> =
         attempts.iter().map(|attempt| (attempt.partition, Arc::new(model_batch(codec, attempt)))).collect();
@@ -190,7 +203,7 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
         .filter(|_| !batches.is_empty())
         .map(|acks| produce_request(model::ProduceRequest { acks, timeout, batches, sender: IfSet(sender) }, keys));
     if acks == Some(Acks::None) {
-        return Call { attempts, rejected, ..Call::new(requests.into_iter().collect(), None) };
+        return Call { attempts, rejected, refusal, ..Call::new(requests.into_iter().collect(), None) };
     }
     for attempt in &attempts {
         codec.retries.on_sent(attempt, codec.now);
@@ -250,7 +263,7 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
             .with_responses(topics.into_iter().map(topic).collect())
             .with_node_endpoints(leaders.into_iter().map(endpoint).collect())
     });
-    Call { attempts, rejected, ..call }
+    Call { attempts, rejected, refusal, ..call }
 }
 
 fn model_batch(codec: &Codec, Attempt { batch, values, .. }: &Attempt) -> RecordBatch {
