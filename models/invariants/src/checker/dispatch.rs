@@ -477,10 +477,17 @@ impl InvariantChecker {
             }
             Observation::MetadataServed { states } => {
                 let Some(broker) = self.seen.roster.broker(process) else { return };
+                let mut has_grown = false;
                 for state in states.iter() {
                     if let Some(partition) = self.seen.roster.partition(state.partition) {
                         self.converges.on_served(partition, broker, state, views);
+                        has_grown |= self.converges.grows_topic(partition, state, at);
                     }
+                }
+                // Clients that saw a half-created topic learn of the rest only when their metadata expires.
+                if has_grown && at > self.seen.roster.config.start && !self.operations.has_changed_topics {
+                    self.operations.has_changed_topics = true;
+                    self.extend_deadline(at);
                 }
             }
             Observation::AliveServed { brokers } => {
@@ -508,8 +515,6 @@ impl InvariantChecker {
             Observation::FaultBegin { fault, name, scope, .. } => {
                 self.service.on_fault(at);
                 self.deadline.fault_begins(at);
-                // The topics may still be in the making, so that a client's first metadata lacks some partitions.
-                self.operations.has_changed_topics |= !self.produce.has_begun();
                 if &**name == "reconfigure" {
                     self.on_split_off(*fault, &scope.processes);
                 }

@@ -4,6 +4,9 @@
 //! C-VIEW-STALENESS: how long a broker served stale state. This is only reported, since the checker does not observe
 //! whether the broker could have received the update.
 
+use std::collections::BTreeMap;
+
+use faultline_types::id::Topic;
 use faultline_types::observation::ServedState;
 use faultline_types::time::{Instant, Span};
 
@@ -31,6 +34,10 @@ struct Served {
 pub(crate) struct Converges {
     brokers: usize,
     served: Vec<Served>,
+    /// Whether any broker has ever served the partition, by partition index.
+    was_served: Vec<bool>,
+    /// The time at which a partition of the topic was first served.
+    first_served: BTreeMap<Topic, Instant>,
     /// The longest time for which a running broker served stale state.
     stalest: Span,
 }
@@ -38,11 +45,24 @@ pub(crate) struct Converges {
 impl Converges {
     pub(crate) fn new(brokers: usize, partitions: usize) -> Self {
         let nothing = Served { partition_epoch: None, differs_since: Some(Instant::ZERO) };
-        Self { brokers, served: vec![nothing; brokers * partitions], stalest: Span::ZERO }
+        Self {
+            brokers,
+            served: vec![nothing; brokers * partitions],
+            was_served: vec![false; partitions],
+            first_served: BTreeMap::new(),
+            stalest: Span::ZERO,
+        }
     }
 
     pub(crate) fn add_partition(&mut self, at: Instant) {
         self.served.resize(self.served.len() + self.brokers, Served { partition_epoch: None, differs_since: Some(at) });
+        self.was_served.push(false);
+    }
+
+    /// Records that a partition is served, and returns whether its topic was served without it until now.
+    pub(crate) fn grows_topic(&mut self, partition: usize, state: &ServedState, at: Instant) -> bool {
+        let is_new = !std::mem::replace(&mut self.was_served[partition], true);
+        is_new && *self.first_served.entry(state.partition.topic).or_insert(at) < at
     }
 
     /// Records the state that a broker serves from now on.

@@ -69,11 +69,6 @@ impl Produce {
         self.sent[partition]
     }
 
-    /// Returns whether any record has been sent.
-    pub(crate) fn has_begun(&self) -> bool {
-        self.sent.iter().any(Option::is_some)
-    }
-
     /// Returns the processes that have sent to a partition.
     pub(crate) fn writers(&self, partition: usize) -> &[ProcessId] {
         &self.writers[partition]
