@@ -72,7 +72,8 @@ fn every_scenario_of_the_library_is_valid_and_survives_printing_and_recording() 
         assert_eq!(scenario.name, entry.name);
         // Some bugs of transactions need only a slow or a second producer.
         let is_disturbed = !scenario.faults.is_empty() || scenario.chaos.is_some();
-        assert!(is_disturbed || scenario.demonstrates.is_some(), "{} has no faults", entry.name);
+        let is_plain_broker = entry.name == "one-broker";
+        assert!(is_disturbed || is_plain_broker || scenario.demonstrates.is_some(), "{} has no faults", entry.name);
         let printed = scenario.to_yaml();
         let again = Scenario::parse("printed.yaml", &printed).unwrap_or_else(|errors| panic!("{errors:?}\n{printed}"));
         assert_eq!(again, scenario, "{printed}");

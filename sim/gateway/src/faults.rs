@@ -58,7 +58,12 @@ pub(crate) fn parse(
             assignment: Vec::new(),
             properties: Default::default(),
         };
-        one.workload.set_topics(topics(one.cluster_id).into_iter().map(spec).collect());
+        let mut topics = topics(one.cluster_id);
+        if topics.is_empty() {
+            // A scenario file needs a topic. This one is never created.
+            topics.push(("no-topics-yet".to_owned(), 1));
+        }
+        one.workload.set_topics(topics.into_iter().map(spec).collect());
     });
     let base = base.to_yaml();
     let parse = |fault: &serde_json::Map<String, Value>| {

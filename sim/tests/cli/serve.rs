@@ -329,7 +329,7 @@ fn bad_arguments_are_refused_before_anything_is_served() {
         (&["--topic", "orders:1:9"], "9 replicas need 9 brokers"),
         (&["--topic", "orders", "--topic", "orders"], "--topic: "),
         (&["--topic", "orders:cleanup.policy=never"], "cleanup.policy"),
-        (&["--fixture", "test", "--fixture-protocol", "2"], "this build supports up to 1"),
+        (&["--fixture", "test", "--fixture-protocol", "3"], "this build supports up to 2"),
         (&["--site", "londn"], "did you mean `london`?"),
         (&["--bind", "0.0.0.0"], "add --advertise"),
         (&["--port", &port], "cannot listen on 127.0.0.1:"),

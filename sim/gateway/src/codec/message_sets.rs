@@ -2,11 +2,11 @@
 //! records are converted on their way in and out (`LogValidator`, `RecordsUtil.downConvert`).
 
 use bytes::{BufMut, Bytes, BytesMut};
-use kafka_protocol::records::{
-    Compression, Record, RecordBatchDecoder, RecordBatchEncoder, RecordEncodeOptions, TimestampType,
-};
+use kafka_protocol::records::{Compression, Record, RecordBatchEncoder, RecordEncodeOptions, TimestampType};
 
-use super::batch::{CODEC_MASK, LOG_APPEND_TIME, MAX_DECOMPRESSED, MAX_TIMESTAMP_AT, decompress};
+use super::batch::{
+    ATTRIBUTES_AT, CODEC_MASK, CONTROL, LEADER_EPOCH_AT, LOG_APPEND_TIME, MAX_DECOMPRESSED, RECORDS_AT, decompress,
+};
 use super::reader::Reader;
 
 /// Converts a message set to an uncompressed batch; `None` if it is corrupt, or has too many records or bytes.
@@ -67,27 +67,42 @@ impl Unpacked {
 
 /// Converts batches to an uncompressed message set of the format `magic`, without the records before `first_offset`.
 /// It ends with the batch that reaches `max_bytes`. Headers and markers have no such form.
-pub(super) fn from_batches(mut batches: Bytes, magic: u8, first_offset: i64, max_bytes: usize) -> Option<Bytes> {
-    let plain = |bytes: &mut Bytes, codec: Compression| {
-        Ok(Bytes::from(
-            decompress(codec as i16, bytes).ok_or_else(|| std::io::Error::other("corrupt batch"))?.into_owned(),
-        ))
-    };
+pub(super) fn from_batches(batches: &[u8], magic: u8, first_offset: i64, max_bytes: usize) -> Option<Bytes> {
     let mut set = BytesMut::new();
-    while !batches.is_empty() && set.len() <= max_bytes {
-        let append_time = Reader(batches.get(MAX_TIMESTAMP_AT..)?).long()?;
-        let records = RecordBatchDecoder::decode_with_custom_compression(&mut batches, Some(plain)).ok()?.records;
-        for record in records.into_iter().filter(|record| !record.control && record.offset >= first_offset) {
-            let has_append_time = magic == 1 && record.timestamp_type == TimestampType::LogAppend;
+    let mut batches = Reader(batches);
+    while !batches.0.is_empty() && set.len() <= max_bytes {
+        let mut header = Reader(batches.0);
+        let base_offset = header.long()?;
+        let batch = batches.take(LEADER_EPOCH_AT + usize::try_from(header.int()?).ok()?)?;
+        let mut header = Reader(batch.get(ATTRIBUTES_AT..)?);
+        let (attributes, _last_offset_delta) = (header.short()?, header.int()?);
+        let (base_time, append_time) = (header.long()?, header.long()?);
+        if attributes & CONTROL != 0 {
+            continue;
+        }
+        let has_append_time = magic == 1 && attributes & i16::from(LOG_APPEND_TIME) != 0;
+
+        // The library's decoder overflows on the deltas that a client may send.
+        let plain = decompress(attributes & CODEC_MASK, batch.get(RECORDS_AT..)?)?;
+        let mut records = Reader(&plain);
+        while !records.0.is_empty() {
+            let length = usize::try_from(records.signed_varint()?).ok()?;
+            let mut record = Reader(records.take(length)?.get(1..)?);
+            let timestamp = base_time.wrapping_add(record.signed_varint()?);
+            let offset = base_offset.wrapping_add(record.signed_varint()?);
+            if offset < first_offset {
+                continue;
+            }
             let mut message = vec![magic, if has_append_time { LOG_APPEND_TIME } else { 0 }];
             if magic == 1 {
-                message.put_i64(if has_append_time { append_time } else { record.timestamp });
+                message.put_i64(if has_append_time { append_time } else { timestamp });
             }
-            for field in [record.key, record.value] {
-                message.put_i32(field.as_ref().map_or(-1, |bytes| bytes.len() as i32));
-                message.put_slice(&field.unwrap_or_default());
+            for _key_and_value in 0..2 {
+                let length = i32::try_from(record.signed_varint()?).ok()?.max(-1);
+                message.put_i32(length);
+                message.put_slice(record.take(length.max(0) as usize)?);
             }
-            set.put_i64(record.offset);
+            set.put_i64(offset);
             set.put_u32(4 + message.len() as u32);
             set.put_u32(checksum(&message));
             set.put_slice(&message);

@@ -21,6 +21,7 @@ fn a_cluster_offers_the_versions_and_features_of_its_release() {
         (KRAFT, "options: {transaction.version: 0}", [13, 5, 5, 1], None),
         (KRAFT, "version: 3.7.2", [10, 4, 3, 0], None),
         (MODES[1], "version: fixed", [11, 5, 4, 0], None),
+        (MODES[1], "version: 2.7.1", [8, 4, 2, -1], None),
         (MODES[1], "version: 2.4.1", [8, 2, 1, -1], None),
     ];
     for (base, kafka, highest, level) in table {

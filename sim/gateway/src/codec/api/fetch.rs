@@ -98,15 +98,12 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
             };
             if let Some(wanted) = admitted.ok().and_then(|partition| to_convert.get(&partition)) {
                 let (batches, first) = (data.records.take().unwrap_or_default(), wanted.fetch_offset.cast_signed());
-                data = match message_sets::from_batches(
-                    batches,
-                    (version >= 2).into(),
-                    first,
-                    wanted.max_bytes as usize,
-                ) {
-                    Some(set) => data.with_records(Some(set)),
-                    None => failed(ResponseError::CorruptMessage.code()),
-                };
+                data =
+                    match message_sets::from_batches(&batches, (version >= 2).into(), first, wanted.max_bytes as usize)
+                    {
+                        Some(set) => data.with_records(Some(set)),
+                        None => failed(ResponseError::CorruptMessage.code()),
+                    };
             }
             data.with_partition_index(index)
         };
