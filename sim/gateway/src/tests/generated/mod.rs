@@ -144,7 +144,8 @@ impl World {
     fn sample(&mut self, client: &Client) -> Call {
         let api = self.random.pick(&self.apis);
         let key = ApiKey::try_from(api.api_key).unwrap();
-        let (_, lowest, highest) = crate::codec::advertised().into_iter().find(|(key, ..)| *key == api.api_key).unwrap();
+        let (_, lowest, highest) =
+            crate::codec::advertised().into_iter().find(|(key, ..)| *key == api.api_key).unwrap();
         let version = self.random.within(lowest as u64, highest.min(api.max_version) as u64) as i16;
         if matches!(key, ApiKey::Produce | ApiKey::WriteTxnMarkers) {
             return self.read();
