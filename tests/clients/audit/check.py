@@ -28,6 +28,7 @@ class Case(NamedTuple):
     status: str
     cause: str
     flags: tuple[str, ...] = TO_TOPIC
+    fails_without_faults: bool = False
 
 
 CASES = [
@@ -60,6 +61,7 @@ CASES = [
     Case("commit-first", "killed-after-commit", "fail", "commit-before-processing", (*FED, FEED)),
     Case("latest", "backlog-at-start", "fail", "offset-reset", (*FED, f"sleep 5; {FEED}")),
     Case("reorders", "baseline", "fail", "reordered", (*FED, FEED)),
+    Case("reorders", "broker-killed", "fail", "reordered", (*FED, FEED), fails_without_faults=True),
     Case("at-least-once", "baseline", "pass", "", (*FED, f"{FEED} aborts")),
     Case("read-uncommitted", "baseline", "fail", "aborted-input", (*FED, f"{FEED} aborts")),
     Case("producer-dies", "writes-rejected", "fail", "producer-stopped"),
@@ -94,8 +96,11 @@ def audit(sim: str, case: Case) -> bool:
     causes = {it["id"] for run in runs or [baseline] for it in run["findings"] if it["status"] == case.status}
     junit_failures = ElementTree.parse(directory / "junit.xml").findall(".//failure")
     is_right = (
-        (baseline["status"], summary["status"]) == ("pass" if runs else case.status, case.status)
-        and result.returncode == len(junit_failures) == int(case.status == "fail")
+        (baseline["status"], summary["status"])
+        == ("pass" if runs and not case.fails_without_faults else case.status, case.status)
+        and result.returncode == int(case.status == "fail")
+        and len(junit_failures) == result.returncode + case.fails_without_faults
+        and (not case.fails_without_faults or "without any fault" in summary["headline"])
         and (not case.cause or case.cause in causes)
     )
     print(f"{'ok' if is_right else 'FAILED':<8}{directory}: {summary['headline']} {sorted(causes)}")

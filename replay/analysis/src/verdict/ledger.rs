@@ -31,6 +31,8 @@ pub(crate) struct End {
     pub(crate) at: Instant,
     pub(crate) outcome: Option<Outcome>,
     pub(crate) error: Option<ErrorCode>,
+    /// Whether the application's process went down.
+    pub(crate) is_crash: bool,
 }
 
 /// A coordinator's change from Ongoing to a Prepare state.
@@ -115,7 +117,8 @@ impl Ledger {
 
     fn end(&mut self, seen: &Observed, outcome: Option<Outcome>, error: Option<ErrorCode>) {
         if let Some(index) = self.latest.get(&seen.process) {
-            self.all[*index].end.get_or_insert(End { at: seen.at, outcome, error });
+            let is_crash = matches!(seen.what, Observation::Down { .. });
+            self.all[*index].end.get_or_insert(End { at: seen.at, outcome, error, is_crash });
         }
     }
 

@@ -110,7 +110,7 @@ pub(super) const APPLICATION: &[(&str, Severity, &str)] = &[
         "Results were aborted with their transaction, and their inputs were not processed again.",
     ),
     ("never-sent", Error, "The results of fetched records never reached a broker."),
-    ("rejected-results", Error, "A broker rejected results permanently, and the application went on without them."),
+    ("rejected-results", Error, "A broker rejected results permanently, and the application continued without them."),
     ("reordered", Error, "The results of one key are in another order than their inputs."),
     ("aborted-input", Error, "Input records of aborted transactions got results."),
     ("feed", Error, "The command of `--feed` exited, or its records did not arrive."),

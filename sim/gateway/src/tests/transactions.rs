@@ -272,6 +272,25 @@ fn producers_and_consumers_that_share_a_client_id_cause_no_false_violation() {
 }
 
 #[test]
+fn an_open_transaction_of_a_live_producer_explains_a_read_stall() {
+    let (mut rig, mut first) = start(KRAFT, true);
+    let mut second = rig.producer("refunds", false);
+    first.send(&mut rig, &["a"]);
+    second.send(&mut rig, &["b"]);
+    second.end(&mut rig, true);
+    for _ in 0..30 {
+        assert_eq!(rig.read_committed(first.leader, 0).last_stable_offset, 0);
+        rig.wait(Span::from_ms(100));
+    }
+    let verdict = rig.verdict();
+    assert_prints(&verdict, &["had not ended it", "read_committed"]);
+    let causes = &verdict.report.result.impact.causes;
+    assert!(causes.iter().any(|cause| cause.id.word() == "last-stable-offset"), "{causes:?}");
+    let text = text(&verdict);
+    assert!(!text.contains("had crashed") && !text.contains("Cause unknown"), "{text}");
+}
+
+#[test]
 fn the_transaction_log_is_an_internal_topic_that_clients_cannot_create_or_read() {
     const LOG: &str = "__transaction_state";
     let mut rig = Rig::new(KRAFT);

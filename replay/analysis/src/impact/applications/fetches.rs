@@ -9,9 +9,8 @@ use faultline_types::observation::{FetchOutcome, Observation, Observed};
 use faultline_types::time::Instant;
 
 use super::commits::Commits;
-use super::{Session, received};
+use super::{Sampling, Session, received};
 use crate::impact::cause::{Cause, Symptom};
-use crate::impact::diagnosis::Diagnosis;
 use crate::impact::stall::{self, Samples};
 use crate::impact::state::State;
 use crate::impact::{ReadStall, Reader, STALL};
@@ -166,7 +165,9 @@ impl Fetches {
         }
     }
 
-    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, session: Option<&Session>, commits: &Commits, now: Instant) {
+    pub(super) fn sample(&mut self, sampling: &Sampling<'_>, session: Option<&Session>, commits: &Commits) {
+        let &Sampling { state, diagnosis, transactions, ledger } = sampling;
+        let now = state.now;
         for (key @ (partition, consumer), wait) in &mut self.waits {
             let acknowledged = self.acknowledged.get(*partition, wait.offset);
             if acknowledged.is_some_and(|(_, at)| now - at.max(wait.since) >= stall::SAMPLE / 2) {
@@ -176,7 +177,13 @@ impl Fetches {
                         .filter(|_| now - wait.until >= STALL)?
                         .rebalance(*consumer, group, *partition, diagnosis, now)
                 };
-                let fetch = || diagnosis.read(*consumer, self.sources.get(key).copied(), *partition, wait.since);
+                let fetch = || {
+                    let own = diagnosis.read(*consumer, self.sources.get(key).copied(), *partition, wait.since);
+                    match transactions.holds_back(*consumer, *partition, wait.offset, ledger) {
+                        Some(held) if !own.reason.is_blocking() => held.into(),
+                        _ => own,
+                    }
+                };
                 let chain = commits.groups_of(*consumer).find_map(rebalance).unwrap_or_else(fetch);
                 wait.samples.add([chain], now);
             }

@@ -204,7 +204,7 @@ impl Applications {
         if let Some(session) = &mut self.session {
             session.sample(sampling);
         }
-        self.fetches.sample(sampling.diagnosis, self.session.as_ref(), &self.commits, sampling.state.now);
+        self.fetches.sample(sampling, self.session.as_ref(), &self.commits);
     }
 
     /// Explains a member that cannot commit to the partition `log` because its group is rebalancing.

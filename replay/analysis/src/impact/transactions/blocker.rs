@@ -106,14 +106,22 @@ impl Situation<'_> {
             Some(_) if txn.decision.is_some() => Blocker::Hanging,
             Some(_) => match self.diagnosis.absence(txn.producer) {
                 Some(absence) => Blocker::ProducerAbsent(absence.chain()),
-                None => self.unreachable(txn.producer, &txn.id).unwrap_or_else(|| match txn.end {
-                    Some(_) => Blocker::Abandoned,
-                    None => match self.of_application(txn.producer, &txn.id) {
-                        Blocker::Disturbed(chain) if !chain.is_known() && self.may_be_idle(txn) => Blocker::Application,
-                        blocker => blocker,
-                    },
-                }),
+                None => self.unreachable(txn.producer, &txn.id).unwrap_or_else(|| self.of_producer(txn)),
             },
+        }
+    }
+
+    /// Returns the reason why a running process that reaches its coordinator has not ended a transaction.
+    fn of_producer(&self, txn: &Txn) -> Blocker {
+        // A real client's transaction is also reported as ended when another producer with its `client.id` sends, and
+        // when the session ends. Its producer is still alive then.
+        let is_real = self.state.is_application(txn.producer);
+        if txn.end.is_some_and(|end| end.is_crash || !is_real) {
+            return Blocker::Abandoned;
+        }
+        match self.of_application(txn.producer, &txn.id) {
+            Blocker::Disturbed(chain) if !chain.is_known() && self.may_be_idle(txn) => Blocker::Application,
+            blocker => blocker,
         }
     }
 

@@ -52,6 +52,8 @@ pub(super) struct TransactionRecorder {
     refusals: ChunkedMap<ProcessId, (Instant, Arc<str>, ErrorCode)>,
     /// The consumers with `isolation.level=read_committed`.
     isolated: ChunkedSet<ProcessId>,
+    /// The processes that have ever had such a consumer. A real client may have consumers of both kinds.
+    ever_isolated: ChunkedSet<ProcessId>,
 }
 
 impl TransactionRecorder {
@@ -77,7 +79,10 @@ impl TransactionRecorder {
                     self.refusals.insert(producer, (seen.at, Arc::clone(api), error));
                 }
             }
-            TxnEvent::ReadsCommitted => _ = self.isolated.insert(producer),
+            TxnEvent::ReadsCommitted => {
+                self.isolated.insert(producer);
+                self.ever_isolated.insert(producer);
+            }
             TxnEvent::ReadsUncommitted => _ = self.isolated.remove(&producer),
             _ => {}
         }
@@ -131,7 +136,10 @@ impl TransactionRecorder {
         position: u64,
         ledger: &Ledger,
     ) -> Option<Reason> {
-        let txn = self.stalls.holder(partition, position).filter(|_| self.isolated.contains(&consumer))?;
+        if !self.ever_isolated.contains(&consumer) {
+            return None;
+        }
+        let txn = self.stalls.holder(partition, position)?;
         Some(Reason::LastStableOffset { consumer, partition, producer: ledger.all()[txn].producer })
     }
 

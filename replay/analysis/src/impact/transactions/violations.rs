@@ -215,7 +215,7 @@ fn an_aborted_read_concerns_a_transaction_only_after_an_abort() {
             began: at,
             last_send: at,
             partitions: Vec::new(),
-            end: Some(crate::verdict::ledger::End { at, outcome: Some(outcome), error: None }),
+            end: Some(crate::verdict::ledger::End { at, outcome: Some(outcome), error: None, is_crash: false }),
             decision: None,
         }];
         [producer, reader, other].map(|process| {

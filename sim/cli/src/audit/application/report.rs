@@ -62,6 +62,25 @@ pub(super) fn details(outcome: &Outcome) -> Rows {
     outcome.findings.iter().flat_map(of_finding).chain(rest).chain(files(outcome)).collect()
 }
 
+/// Returns whether a finding is due to its outcome's case. One that the baseline has too needs no failure.
+fn is_own(finding: &Finding, outcome: &Outcome, baseline: &Outcome) -> bool {
+    outcome.failure == baseline.failure
+        || !baseline.findings.iter().any(|other| (other.id, other.status) == (finding.id, finding.status))
+}
+
+/// Returns the status that an outcome has without the findings of the baseline.
+fn own_status(outcome: &Outcome, baseline: &Outcome) -> Status {
+    let own = outcome.findings.iter().filter(|finding| is_own(finding, outcome, baseline));
+    own.map(|finding| finding.status).max().unwrap_or(Status::Pass)
+}
+
+/// Returns the outcome whose own findings did most harm. The first outcome is the baseline.
+fn worst(outcomes: &[Outcome]) -> &Outcome {
+    let baseline = &outcomes[0];
+    let harm = |it: &&Outcome| (own_status(it, baseline), it.tested, it.lost, it.unprocessed, it.resume);
+    outcomes.iter().rev().max_by_key(harm).unwrap_or(baseline)
+}
+
 impl Report {
     pub(super) fn status(&self) -> Status {
         self.worst().status
@@ -86,8 +105,7 @@ impl Report {
     }
 
     fn worst(&self) -> &Outcome {
-        let harm = |it: &&Outcome| (it.status, it.tested, it.lost, it.unprocessed, it.resume);
-        self.outcomes.iter().rev().max_by_key(harm).unwrap_or(&self.outcomes[0])
+        worst(&self.outcomes)
     }
 
     fn application(&self) -> Vec<String> {
@@ -107,8 +125,11 @@ impl Report {
         let worst = self.worst();
         let failures = &self.outcomes[1..];
         let total = many(failures.len() as u64, "failure");
-        let alike = failures.iter().filter(|it| (it.status, it.tested) == (worst.status, worst.tested)).count();
-        let Some(Finding { effect, .. }) = worst.findings.first().filter(|_| worst.status != Status::Pass) else {
+        let baseline = &self.outcomes[0];
+        let is_alike = |it: &&Outcome| (own_status(it, baseline), it.tested) == (worst.status, worst.tested);
+        let alike = failures.iter().filter(is_alike).count();
+        let finding = worst.findings.iter().find(|finding| is_own(finding, worst, baseline));
+        let Some(Finding { effect, .. }) = finding.filter(|_| worst.status != Status::Pass) else {
             let what =
                 if failures.is_empty() { "works without faults".to_owned() } else { format!("survives {total}") };
             return match self.outcomes.iter().map(|it| it.duplicated).max().unwrap_or(0) {
@@ -122,6 +143,7 @@ impl Report {
                 most => format!("the application {what}, with up to {}", many(most, "duplicate")),
             };
         };
+        let alike = if worst.failure == baseline.failure { 0 } else { alike };
         match (alike, worst.status) {
             (0, _) if !worst.tested => "the application could not be tested".to_owned(),
             (0, _) => format!("without any fault: {effect}"),
@@ -138,7 +160,10 @@ impl Report {
         let mut all: Vec<_> =
             self.outcomes.iter().flat_map(|it| it.findings.iter().map(move |finding| (it, finding))).collect();
         all.retain(|(_, finding)| finding.status != Status::Pass);
-        all.sort_by_key(|(it, finding)| Reverse((finding.status, it.tested, it.lost, it.unprocessed, it.resume)));
+        all.sort_by_key(|(it, finding)| {
+            let is_own = is_own(finding, it, &self.outcomes[0]);
+            Reverse((finding.status, is_own, it.tested, it.lost, it.unprocessed, it.resume))
+        });
         let mut sections = Vec::new();
         while let Some(&(outcome, finding)) = all.first() {
             let alike = all.extract_if(.., |(_, it)| (it.id, it.status) == (finding.id, finding.status));
@@ -271,4 +296,45 @@ impl Report {
             Command { what: "run it again", text: self.repeat(worst) },
         ]
     }
+}
+
+#[test]
+fn a_failure_is_not_blamed_for_a_finding_of_the_baseline() {
+    let outcome = |failure: &str, resume, ids: &[&'static str]| {
+        let finding = |id: &&'static str| Finding {
+            id,
+            status: Status::Fail,
+            effect: String::new(),
+            cause: String::new(),
+            fix: None,
+        };
+        Outcome {
+            failure: failure.to_owned(),
+            status: Status::Fail,
+            tested: true,
+            records: 0,
+            lost: 0,
+            duplicated: 0,
+            reordered: None,
+            unprocessed: 0,
+            resume: Some(faultline_types::time::Span::from_secs(resume)),
+            overload: None,
+            exits: 0,
+            findings: ids.iter().map(finding).collect(),
+            hints: Vec::new(),
+            events: Vec::new(),
+            notes: Vec::new(),
+            logs: Vec::new(),
+            replay: Default::default(),
+            has_finished: false,
+            may_commit: true,
+            has_written: true,
+            joint_topics: Vec::new(),
+        }
+    };
+    let baseline = outcome("baseline", 0, &["reordered"]);
+    let killed = outcome("broker killed", 9, &["reordered"]);
+    let isolated = outcome("leader isolated", 5, &["reordered", "acks-1"]);
+    assert_eq!(worst(&[baseline.clone(), killed.clone()]).failure, "baseline");
+    assert_eq!(worst(&[baseline, killed, isolated]).failure, "leader isolated");
 }
