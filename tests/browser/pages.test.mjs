@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { launch } from "./site.mjs";
+import { launch, sim } from "./site.mjs";
 
 const PAGES = ["run.html", "network.html", "campaign/index.html", "outcomes.html", "dr.html", "audit.html"];
 const DATA = '<script id="data" type="application/json">';
@@ -63,7 +63,7 @@ for (const file of PAGES) {
   test(`${file} shows markup in names as text`, async () => {
     const markup = "<img src=x onerror=alert(1)></script><script>alert(2)</script>";
     // Words by which the scripts choose what to draw stay, all others are somebody's.
-    const isWord = (text, key) => ["kind", "state", "tone", "unit", "scale", "status"].includes(key) || /^(good|slight|bad|none)$/.test(text);
+    const isWord = (text, key) => ["kind", "state", "tone", "unit", "scale", "status", "harm"].includes(key) || /^(good|slight|bad|none)$/.test(text);
     const hostile = (value, key) => {
       if (typeof value === "string") return isWord(value, key) ? value : `${value}${markup}`;
       if (Array.isArray(value)) return value.map((one) => hostile(one, key));
@@ -100,7 +100,7 @@ test("a run is walked through by keyboard", async () => {
   await page.close();
 });
 
-test("the story is one stop of the Tab key, and Enter goes to a moment of it", async () => {
+test("the list of events is one stop of the Tab key, and Enter goes to a moment of it", async () => {
   const { page } = await open("run.html");
   const stops = await page.evaluate(() => document.querySelectorAll('#story button:not([tabindex="-1"])').length);
   assert.equal(stops, 1);
@@ -112,7 +112,7 @@ test("the story is one stop of the Tab key, and Enter goes to a moment of it", a
   const time = await last.locator("time").textContent();
   assert.ok((await page.locator("#here").textContent()).startsWith(time));
   await page.keyboard.press("Tab");
-  assert.ok(await page.evaluate(() => document.activeElement.closest("#commands") !== null), "what follows the story is next");
+  assert.ok(await page.evaluate(() => document.activeElement.closest("#commands") !== null), "what follows the events is next");
   await page.close();
 });
 
@@ -150,7 +150,8 @@ test("the topology shows who is cut from whom at the cursor", async () => {
   const { page, errors } = await open("network.html");
   const top = async () => (await page.locator("#lanes").boundingBox()).y;
   const before = await top();
-  assert.deepEqual(await wires(page), ["dc1 > dc2 cut", "dc2 > dc1 cut"], "the page opens during the longest disruption");
+  await moveCursor(page, 25);
+  assert.deepEqual(await wires(page), ["dc1 > dc2 cut", "dc2 > dc1 cut"]);
   await moveCursor(page, 5);
   assert.deepEqual([await wires(page), await page.locator("#reach").textContent()], [[], "Network: healthy."]);
   assert.equal(await page.locator("#topology li", { hasText: "active controller" }).count(), 1);
@@ -176,6 +177,73 @@ test("the topology shows who is cut from whom at the cursor", async () => {
   await page.close();
 });
 
+test("a page opens on the first step, and each step moves the cursor and marks its processes", async () => {
+  const { page, errors } = await open("loss.html", { viewport: { width: 1280, height: 720 } });
+  const { header: { scenes: [{ steps }] }, lanes } = await dataOf(page);
+  const safety = [];
+  for (const [index, { at, text, lanes: marked }] of steps.entries()) {
+    if (index > 0) await page.getByRole("button", { name: "Next step" }).click();
+    await frames(page, 2);
+    assert.equal(await page.locator("#step .current").textContent(), `+${at.toFixed(3)} s ${text}`);
+    assert.equal(await page.locator("#topology-time").textContent(), `at +${at.toFixed(3)} s`);
+    assert.deepEqual((await page.locator("#topology .marked b").allTextContents()).sort(), marked.map((lane) => lanes[lane].name).sort());
+    safety.push(await page.locator(".replicas .safety").textContent());
+  }
+  assert.match(safety.join("\n"), /nothing lost or at risk[^]* (\d+) records at risk[^]* \1 records lost/);
+  const { y, height } = await page.locator(".replicas").boundingBox();
+  assert.deepEqual([errors, y + height < 720], [[], true], "the cause and the replicas need no scrolling");
+  await page.close();
+});
+
+test("no name or state is cut off in a wide or narrow window", async () => {
+  for (const [file, width] of [["run.html", 1280], ["run.html", 400], ["network.html", 400], ["failing.html", 400]]) {
+    const { page } = await open(file, { viewport: { width, height: 720 } });
+    for (const step of await page.getByRole("button", { name: /^Step \d/ }).all()) {
+      await step.click();
+      await frames(page, 2);
+      const cut = await page.locator("#panels :is(th, td):not(:has(.log)), #topology, #topology :is(b, small)").evaluateAll((all) =>
+        all.filter((one) => one.scrollWidth > one.clientWidth + 1 || one.scrollHeight > one.clientHeight + 3).map((one) => one.textContent));
+      assert.deepEqual(cut, [], `${file} at ${width} pixels`);
+    }
+    await page.close();
+  }
+});
+
+test("the replica view equals sim replay --at on generated runs", async () => {
+  let differing = 0;
+  for (const [scenario, seeds] of [["stretch-cluster", [0, 1, 2]], ["kraft-stretch-cluster", [1, 2, 3]], ["mirror-wan-cut", [0, 1]]]) {
+    for (const seed of seeds) {
+      writeFileSync("generated.yaml", `base: ${scenario}\nschedule: {faults: [], chaos: {faults: 2..6}}\nexpect: {}`);
+      const { stderr } = sim("run", "generated.yaml", "--seed", `${seed}`, "--topics", "1", "--partitions", "3", "--rate", "10", "--record", "generated.flt");
+      assert.match(sim("report", "generated.flt", "-o", "generated.html").stdout, /Wrote/, stderr);
+      const { page } = await open("generated.html");
+      const { header: { scenes: [{ steps }] }, to } = await dataOf(page);
+      const spread = Array.from({ length: 10 }, (_, index) => Math.round((to * 1000 * index) / 10.3) / 1000);
+      const times = [...steps.map(({ at }) => at), ...spread].filter((at) => at < to);
+      const boards = sim("replay", "generated.flt", ...times.map((at) => `--at=${Math.round(at * 1000)}ms`)).stdout.split(/^At /m).slice(1);
+      assert.equal(boards.length, times.length);
+      for (const [index, at] of times.entries()) {
+        await page.evaluate((at) => window.timeline.moveCursor(at), at);
+        await frames(page, 2);
+        for (const panel of await page.locator(".replicas").all()) {
+          const name = await panel.locator("h3").evaluate((heading) => heading.firstChild.data);
+          const rows = await panel.locator("tbody tr:not(.absent)").evaluateAll((all) => all.map(({ cells }) => [cells[0].title.split(" ")[0], ...[1, 2, 4].map((cell) => cells[cell].textContent)]));
+          const line = boards[index].split("\n").find((line) => line.includes(` ${name}: `));
+          const [, leaders, isr, offsets] = /: (.*), ISR (.*); LEO\/HW (.*)/.exec(line);
+          const where = `${scenario}, seed ${seed}, ${name} at ${at}`;
+          assert.equal(rows.map(([broker, , , ends]) => `${broker} ${ends.replaceAll(" ", "")}`).join(", "), offsets, where);
+          assert.deepEqual(rows.filter((row) => row[2] === "in").map(([broker]) => /\d+$/.exec(broker)[0]), isr.split(",").filter(Boolean).sort(), where);
+          const shown = rows.filter(([, role]) => role.includes("leader")).map(([broker, role]) => `${broker} (epoch ${/\d+$/.exec(role)[0]})`);
+          assert.deepEqual(shown.sort(), leaders === "no leader" ? [] : leaders.split(" and ").sort(), where);
+          differing += Number(new Set(rows.map((row) => row[3])).size > 1);
+        }
+      }
+      await page.close();
+    }
+  }
+  assert.ok(differing > 10, `only ${differing} moments had replicas that differ`);
+});
+
 test("faults add up even if one label contains the other", async () => {
   const { page } = await open("network.html");
   const lanes = [0, 1].map((host) => ({ host_id: host, site: "dc1" }));
@@ -189,9 +257,10 @@ test("the header shows the verdict in its colour, with its causes", async () => 
   const colours = new Set();
   for (const [file, status] of [["passing.html", "PASS"], ["network.html", "DEGRADED"], ["failing.html", "FAIL"]]) {
     const { page, errors } = await open(file);
-    const [{ verdict }, badge] = [await dataOf(page), page.locator("#verdict .badge")];
+    const [{ verdict, header }, badge] = [await dataOf(page), page.locator("#verdict .badge")];
     assert.deepEqual([errors, await badge.textContent()], [[], status]);
-    assert.equal(await page.locator("#verdict .headline").textContent(), verdict.split("\n")[0].replace("  ", " ").replaceAll("`", ""));
+    assert.equal(await page.locator("#verdict .headline").textContent(), `${status} ${header.headline.replaceAll("`", "")}`);
+    assert.ok(verdict.startsWith(status) && (status === "PASS" || await page.locator("#verdict .why").first().isVisible()));
     assert.equal((await page.locator("#verdict dt").allTextContents()).includes("Cause"), /^ {2}Cause /m.test(verdict));
     colours.add(await badge.evaluate((element) => getComputedStyle(element).backgroundColor));
     await page.close();
@@ -201,6 +270,7 @@ test("the header shows the verdict in its colour, with its causes", async () => 
 
 test("the time of a cause moves the cursor there", async () => {
   const { page } = await open("network.html");
+  await page.locator("#verdict .all > summary").click();
   const time = page.locator("#verdict button").first();
   await time.click();
   await frames(page, 2);

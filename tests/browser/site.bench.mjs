@@ -1,6 +1,7 @@
 // Measures the web site and retakes its screenshot. Prints the table of docs/findings/performance.md.
 import { spawnSync } from "node:child_process";
 import { readFileSync, readdirSync } from "node:fs";
+import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { SIM, launch, sim, visit } from "./site.mjs";
 
@@ -17,8 +18,9 @@ const repeat = async (measure) => {
 row("measure", "result");
 console.log("|---|---|");
 const site = `${REPOSITORY}/target/site`;
-const bytes = readdirSync(site).reduce((sum, name) => sum + gzipSync(readFileSync(`${site}/${name}`)).length, 0);
-row("All files, with gzip", `${(bytes / 1e6).toFixed(2)} MB`);
+const files = readdirSync(site, { recursive: true }).filter((name) => name.includes("."));
+const bytes = files.reduce((sum, name) => sum + gzipSync(readFileSync(`${site}/${name}`)).length, 0);
+row("All files and the manual, with gzip", `${(bytes / 1e6).toFixed(2)} MB`);
 
 const browser = await launch();
 const { page, button, report, settled, fingerprint, changed, ask } = await visit(browser);
@@ -43,6 +45,18 @@ for (const layout of await page.locator("#layouts h3").allTextContents()) {
   row(`From a cut to its verdict: ${layout}`, `${median(seconds).toFixed(2)} s (slowest ${Math.max(...seconds).toFixed(2)} s)`);
 }
 
+sim("report", "stretch-cluster", "--topics", "100", "--partitions", "100", "--cut", "30s", "-o", "large.html");
+const openings = await repeat(async () => {
+  const large = await browser.newPage();
+  const began = performance.now();
+  await large.goto(pathToFileURL("large.html").href);
+  await large.locator("#step .current").waitFor();
+  const elapsed = (performance.now() - began) / 1000;
+  await large.close();
+  return elapsed;
+});
+row("Opening a report with 10,000 partitions", `${median(openings).toFixed(2)} s (slowest ${Math.max(...openings).toFixed(2)} s)`);
+
 // All processes of the browser count, including the threads that compile.
 const session = await browser.newBrowserCDPSession();
 const browserSeconds = async () => (await session.send("SystemInfo.getProcessInfo")).processInfo.reduce((sum, one) => sum + one.cpuTime, 0);
@@ -63,12 +77,9 @@ for (const name of ["stretch-cluster", "kraft-stretch-cluster", "mirror-wan-cut"
 console.log(`\nChromium ${browser.version()}, ${sim("--version").stdout.trim()}`);
 
 await page.getByRole("link", { name: "Start" }).click();
-await button("Experiment: Stretch cluster").click();
+await page.locator("#questions button", { hasText: "Data loss" }).click();
 await settled();
-await report().getByRole("button", { name: /^Link/ }).click();
-await button("Cut").click();
-await settled();
-await report().locator("#cursor").fill("35");
+await report().getByRole("button", { name: "Step 5" }).click();
 await page.getByRole("heading", { level: 1 }).click();
 await page.screenshot({ path: `${REPOSITORY}/docs/site.png` });
 await browser.close();

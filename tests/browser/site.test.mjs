@@ -53,13 +53,14 @@ visiting("dropped files miss the goal as on the command line, and meet it after 
   await page.locator("#audit-before").waitFor();
   assert.match(await settled("audit"), /^GOAL MET/);
   assert.equal(await page.locator("#audit-before-text").textContent(), missed);
+  assert.ok(await button("Download recommended.yaml").isVisible(), "the fix's files outlast its application");
   assert.ok(requests.some((url) => url.endsWith(".wasm")), "requests are recorded");
 });
 
 visiting("a correction changes the topology, and an audit can be cancelled", async ({ page, button, report, settled, drop }) => {
   await drop(FILES);
   await report("audit").locator(".site").first().waitFor();
-  await page.getByLabel("Sites --sites").fill("3");
+  await page.getByLabel("Sites", { exact: true }).fill("3");
   await button("Audit again").click();
   await report("audit").locator(".site").nth(2).waitFor();
   await button("Cancel").click();
@@ -88,15 +89,19 @@ visiting("a clicked cut has the same fingerprint in a link, a scenario and a rep
   await report().getByRole("button", { name: "Link london \u2194 frankfurt" }).click();
   await button("Cut").click();
   assert.match(await settled(), /^DEGRADED/);
-  assert.deepEqual(await figure(page, "Verdict"), ["PASS", "DEGRADED"]);
+  assert.deepEqual(await figure(page, "Consequence"), ["Unaffected", "Interrupted"]);
   assert.match(await report().locator("#faults").textContent(), /^\+20\.000 to \+60\.000.*cut london <-> frankfurt$/);
   const expected = await fingerprint();
+  await report().locator("#cursor").fill("33");
 
   await button("Share").click();
   await page.getByText("contain the configuration").waitFor();
   await page.waitForFunction(() => document.querySelector("#link").value);
   const other = await visit(browser, await page.locator("#link").inputValue());
   await other.settled();
+  assert.deepEqual(await figure(other.page, "Consequence"), ["Unaffected", "Interrupted"], "the link keeps the comparison");
+  assert.equal(await other.report().locator("#topology-time").textContent(), "at +33.000 s", "and the cursor");
+  assert.match(await other.page.locator("#notice").textContent(), /simulates a Kafka cluster/);
   assert.deepEqual([await other.fingerprint(), other.problems], [expected, []]);
   await other.context.close();
 
@@ -123,7 +128,7 @@ visiting("faults are dragged, changed by keyboard and deleted, and a run plays",
   };
   await report().getByRole("button", { name: "Process broker2" }).press("Enter");
   assert.deepEqual(await act(() => page.keyboard.press("Enter")), ["+10.000 to +50.000"]);
-  const bar = report().getByRole("button", { name: "Fault: kill broker2" });
+  const bar = report().getByRole("button", { name: "Fault: broker2 was killed" });
   assert.deepEqual(await act(() => bar.press("ArrowRight")), ["+11.000 to +51.000"]);
   assert.deepEqual(await act(() => page.keyboard.press("Shift+ArrowLeft")), ["+11.000 to +50.000"], "the focus outlasts the run");
   const [dragged] = await act(async () => {
@@ -148,18 +153,107 @@ visiting("faults are dragged, changed by keyboard and deleted, and a run plays",
 visiting("a search finds the loss that a setting causes, and its fix removes it", async ({ page, button, settled }) => {
   await button("Experiment: Three zones").click();
   await settled();
-  for (const setting of ["enable.idempotence=false", "acks=1"]) {
-    await page.getByLabel("Setting", { exact: true }).fill(setting);
-    await button("Change").click();
-    assert.match(await settled(), /^PASS/);
-  }
+  await page.locator("#controls [name=acks]").selectOption("1");
+  assert.match(await settled(), /^PASS/);
+  await page.getByLabel("Setting", { exact: true }).fill("linger.ms=7");
+  await button("Change").click();
+  assert.match(await settled(), /^PASS/);
+  assert.match(await page.locator("#changes").textContent(), /acks: all \u2192 1.*linger\.ms: \d+ \u2192 7/);
   await button("Find a failure").click();
+  await button("Data loss").click();
   assert.match(await settled(), /lost/);
   assert.match(await page.locator("#notice").textContent(), /was shrunk from \d+ to \d+ /);
-  await page.getByRole("button", { name: /^Apply .*acks=all/ }).click();
+  await page.locator("#fixes .panel", { hasText: "acks=all" }).getByRole("button").first().click();
   await settled();
   const [before, after] = await figure(page, "Records lost");
   assert.deepEqual([before !== "0", after], [true, "0"]);
+});
+
+const question = (page, topic) => page.locator("#questions button", { hasText: topic }).click();
+
+visiting("two clicks from the start page show two active controllers", async ({ page, report, settled }) => {
+  await question(page, "Split brain");
+  await settled();
+  await report().getByRole("button", { name: "Step 5" }).click();
+  await report().getByText("2 active: split brain").waitFor();
+  assert.equal(await report().locator(".controllers tr", { hasText: "active controller" }).count(), 2);
+});
+
+visiting("the lost site ends with a fix that meets the goal, and a reload keeps it", async ({ page, button, settled, fingerprint }) => {
+  await question(page, "Losing a site");
+  assert.match(await settled(), /NO RECOVERY/);
+  await button("Apply the fix").click();
+  await settled();
+  const shown = async () => [await figure(page, "Goal"), await page.locator("#changes").textContent(), await fingerprint()];
+  const fixed = await shown();
+  assert.deepEqual(fixed[0], ["missed", "met"]);
+  assert.match(fixed[1], /Added zk5 in witness/);
+  await page.reload();
+  await page.locator("#changed").waitFor();
+  await settled();
+  assert.deepEqual(await shown(), fixed);
+  await button("Audit this cluster").click();
+  assert.match(await settled("audit"), /^GOAL MET/);
+});
+
+visiting("a mirror fails over and back, with its RPO and RTO", async ({ page, button, report, settled }) => {
+  await button("Experiment: Mirror").click();
+  await settled();
+  for (const [site, at, action] of [["london", "20", "Cut power"], ["frankfurt", "30", "Fail over to here"], ["london", "150", "Fail back to here"]]) {
+    await report().getByRole("button", { name: `Site ${site}` }).press("Enter");
+    await page.locator("#menu [name=at]").fill(at);
+    await button(action).click();
+    await settled();
+  }
+  assert.match((await figure(page, "RPO")).at(-1), /^(none|\d)/);
+  assert.match((await figure(page, "RTO of the failback")).at(-1), /^\d/);
+  assert.match(await report().locator("#step").textContent(), /failed over to standby.*failed back to active/);
+});
+
+visiting("an audit is shared, saved and kept by a reload", async (site) => {
+  const { page, button, settled } = site;
+  await button("Audit: Three zones").click();
+  await settled("audit");
+  assert.ok(await page.getByLabel("ZooKeeper version").isHidden());
+  assert.equal(await page.getByLabel("Kafka version").getAttribute("placeholder"), "4.1.1");
+  await page.getByLabel("Writes resume within").fill("45s");
+  await button("Audit again").click();
+  const headline = await settled("audit");
+  await button("Share or save").click();
+  await page.waitForFunction(() => document.querySelector("#link").value);
+  const other = await visit(browser, await page.locator("#link").inputValue());
+  await other.page.locator("#audit-share:enabled").waitFor();
+  assert.deepEqual([await other.settled("audit"), other.problems], [headline, []]);
+  await other.context.close();
+  await save(site, "Download the report", "saved-audit.html");
+  assert.ok(readFileSync("saved-audit.html", "utf8").includes("GOAL MET"));
+  await page.reload();
+  await page.locator("#audit-share:enabled").waitFor();
+  assert.deepEqual([await settled("audit"), await page.getByLabel("Writes resume within").inputValue()], [headline, "45s"]);
+});
+
+visiting("a link of f5854cfa opens", async ({ page, settled }) => {
+  await page.goto(`${SITE}#${readFileSync(`${process.env.REPOSITORY}/tests/compat/f5854cfa/stored/link.txt`, "utf8").trim()}`);
+  await page.getByText("The link was made with Faultline 0.1.0 (f5854cf)").waitFor();
+  assert.match(await settled(), /^(PASS|DEGRADED)/);
+});
+
+visiting("texts link to pages of the manual that exist", async ({ page, context, settled }) => {
+  await page.locator("#bugs button", { hasText: "markers-before-commit" }).click();
+  await settled();
+  assert.doesNotMatch(await page.locator("#verdict").textContent(), /docs\//);
+  const table = readFileSync(`${process.env.REPOSITORY}/sim/web/static/manual.js`, "utf8");
+  const listed = [...table.matchAll(/, "([a-z-]+\/[a-z-]+)"\]/g)].map(([, name]) => `${SITE}manual/docs/${name}.html`);
+  const open = new Set([...listed, ...await page.locator("a[href*=manual]").evaluateAll((all) => all.map(({ href }) => href))]);
+  assert.ok(open.has(`${SITE}manual/docs/findings/torn-transaction.html`));
+  // The set grows while it is read, so this follows every link within the manual.
+  for (const url of open) {
+    const response = await context.request.get(url);
+    assert.ok(response.ok(), url);
+    for (const [, href] of (await response.text()).matchAll(/href="([^":#]+)/g)) {
+      if (!href.startsWith("http")) open.add(new URL(href, url).href);
+    }
+  }
 });
 
 visiting("twenty seeds have the native fingerprints", async ({ ask }) => {
@@ -212,4 +306,5 @@ visiting("every view fits a narrow, dark window and names its controls", async (
   await button("Experiment with this cluster").click();
   await settled();
   await Promise.all([check(page), check(report())]);
+  assert.equal(await report().locator("html").evaluate((html) => html.scrollHeight - html.clientHeight), 0, "only the page scrolls");
 }, { viewport: { width: 390, height: 800 }, colorScheme: "dark" });

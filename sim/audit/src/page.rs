@@ -21,12 +21,14 @@ pub fn html(report: &Report) -> String {
     let mut parts = Vec::new();
     for cluster in &report.clusters {
         parts.push(topology(cluster, has_runs));
+        let mut sections = if has_runs || report.is_withheld() { report.sections(cluster, true) } else { Vec::new() };
+        // The reader wants the fix's commands before the long tables.
+        let is_fix = |section: &mut Section| matches!(section, Section::List(_, rows) if rows.iter().any(|row| row.0 == "Change"));
+        parts.extend(sections.extract_if(.., is_fix).map(part));
         if has_runs {
             parts.extend([Part::Grid(classes(cluster)), partitions(cluster)]);
         }
-        if has_runs || report.is_withheld() {
-            parts.extend(report.sections(cluster, true).into_iter().map(part));
-        }
+        parts.extend(sections.into_iter().map(part));
     }
     if !report.remarks.is_empty() {
         parts.push(Part::List {

@@ -234,7 +234,7 @@ const COMMANDS: &[(&str, &str)] =
 pub fn failure(plan: &Plan, dir: &Path, commands: &[(&'static str, &str)]) -> Option<Failure> {
     let run = plan.begin();
     let seed = plan.seeds.faults;
-    let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds);
+    let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);
     let mut checkpoints = Vec::new();
     let finished = run.finish(&mut collector, &mut |checkpoint| {
         checkpoints.push(checkpoint);

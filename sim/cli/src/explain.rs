@@ -25,6 +25,7 @@ use faultline_report::report::text::{self, moment};
 use faultline_report::report::{failure, transactions, verdict};
 use faultline_report::rerun::Budget;
 use faultline_report::result::RunResult;
+use faultline_report::story::{History, Outline};
 use faultline_report::travel::cause::{self, ExplainedViolation, Link};
 use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
@@ -124,7 +125,9 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     out.flush()?;
     let symptom = violation.and_then(|violation| failure::symptom(&violation.law, &plan.scenario, &result));
     let is_split_brain = symptom == Some(Symptom::SplitBrain);
+    let stories = stories(&plan, &Outline::new(&plan, &finished, &result, &timeline));
     reruns::print_causes(&plan, &finished, &mut result, budget, false, &mut out)?;
+    write!(out, "{stories}")?;
     if is_split_brain || violation.is_none() || result.impact.stale_controller_fenced == Some(false) {
         write!(out, "{}", split_brains.text(&result, &timeline))?;
     }
@@ -153,6 +156,13 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     }
     write!(out, "\nWhat next\n{}", text::next_step("HTML report", &page))?;
     Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
+}
+
+/// Formats the steps that the HTML report shows.
+fn stories(plan: &Plan, outline: &Outline) -> String {
+    let mut history = History::new(outline, &plan.scenario);
+    let (finished, _) = print::finish(plan.begin(), &mut history);
+    history.stories().iter().map(|story| story.text(finished.start)).collect()
 }
 
 /// Formats the events of a transaction, with the faults of that period.

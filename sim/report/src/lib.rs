@@ -8,6 +8,7 @@ pub mod report;
 pub mod rerun;
 pub mod result;
 pub mod steady;
+pub mod story;
 pub mod travel;
 
 /// Version of this build and the commit that it was built from, such as `0.1.0 (35fe9e5)`.

@@ -1,5 +1,6 @@
 //! The released types and functions, as views of a [`RunResult`]. No other module takes an [`Answer`].
 
+use std::collections::BTreeSet;
 use std::io::Write;
 
 use faultline_analysis::impact::served::Review;
@@ -25,6 +26,12 @@ use crate::report::scorecard::{MoreMetrics, Scorecard};
 use crate::report::{gates, verdict};
 use crate::rerun::allowance::{self, Allowance};
 use crate::result::{Finding, Kind, RunResult};
+
+/// Returns the words of a cause or a violation, whose released types name processes and partitions only in their text.
+pub(crate) fn words(text: &str) -> BTreeSet<String> {
+    let words = text.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c));
+    words.map(|word| word.trim_end_matches('.').to_owned()).collect()
+}
 
 /// One statement about a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

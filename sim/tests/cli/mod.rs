@@ -27,6 +27,7 @@ mod releases;
 mod replaced_faults;
 mod reruns;
 mod serve;
+mod stories;
 mod throughput;
 mod waivers;
 mod what_if;

@@ -11,13 +11,14 @@ use faultline_campaigns::audit::{self, Interrupted};
 use faultline_import::{Remark, RemarkKind};
 use faultline_report::plan::WorkloadChanges;
 use faultline_scenario::Scenario;
-use faultline_scenario::census::Census;
+use faultline_scenario::census::{self, Census};
 use faultline_scenario::expect::Expect;
 use faultline_types::time::Span;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::experiment::Experiment;
+use crate::link::{self, SharedAudit};
 use crate::source::{Source, flag, span};
 use crate::{Updates, progress};
 
@@ -25,7 +26,7 @@ use crate::{Updates, progress};
 const SEEDS: (u64, u64) = (0, 3);
 
 /// The goal, as typed.
-#[derive(Deserialize)]
+#[derive(Serialize, Deserialize)]
 pub(crate) struct Goal {
     survive: Vec<Kind>,
     max_outage: String,
@@ -82,6 +83,27 @@ fn request(goal: audit::Goal) -> Request {
     Request { goal, seeds: SEEDS, is_goal_only: false, changes: WorkloadChanges::default(), traffic: None }
 }
 
+/// Returns the link to an audit, and the scenario file of its cluster.
+pub(crate) fn share(source: &Source, goal: Goal) -> Result<Value, String> {
+    let import = source.import()?;
+    let scenario = import.scenario.to_yaml() + &census::to_yaml(&import.censuses, &import.scenario);
+    let shared = SharedAudit { scenario, goal };
+    // A cluster that is too large for a link can still be saved.
+    Ok(json!({"link": link::encode_audit(&shared).ok(), "scenario": shared.scenario}))
+}
+
+/// Returns the values that the fields for corrections have now, whether read or guessed.
+fn current_values(scenario: &Scenario) -> Value {
+    let settings = scenario.setting_values();
+    let value =
+        |key: &str| settings.iter().find(|(own, _)| *own == key || own.ends_with(&format!(".{key}"))).map(|it| it.1);
+    json!({
+        "sites": scenario.topology.sites.join(", "), "brokers": scenario.cluster.kafka.brokers.len().to_string(),
+        "wan": value("wan"), "broker_start_up": value("supervisor.broker_start_up"), "kafka_version": value("kafka.version"),
+        "zookeeper_version": value("zookeeper.version").filter(|_| scenario.deployment().zookeepers().next().is_some()),
+    })
+}
+
 pub(crate) fn audit(source: &Source, goal: &Goal, updates: Updates<'_>) -> Result<Value, String> {
     let request = goal.request()?;
     let mut import = source.import()?;
@@ -89,9 +111,9 @@ pub(crate) fn audit(source: &Source, goal: &Goal, updates: Updates<'_>) -> Resul
     import
         .remarks
         .retain(|remark| remark.kind != RemarkKind::Detail && !released::refers_to_audit(&remark.to_string()));
-    updates(
-        json!({"warnings": Vec::from_iter(import.remarks.iter().filter(|it| it.is_warning()).map(Remark::to_string))}),
-    );
+    let warnings = Vec::from_iter(import.remarks.iter().filter(|it| it.is_warning()).map(Remark::to_string));
+    let (values, migrates) = (current_values(&import.scenario), import.scenario.cluster.kafka.migrates());
+    updates(json!({"input": {"warnings": warnings, "values": values, "migrates": migrates}}));
     let remarks = Remark::lines(&import.remarks);
     let input = Input { title: source.title(), scenario: import.scenario, censuses: import.censuses, remarks };
     let pool = Serial { updates, what: Cell::new("Simulating the failures") };

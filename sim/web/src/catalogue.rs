@@ -1,15 +1,56 @@
-//! The layouts and bugs that the start page offers.
+//! The questions, layouts and bugs that the start page offers.
 
 use faultline_import::lines;
 use faultline_scenario::library;
 use serde_json::{Value, json};
+
+/// A question that one run answers.
+pub(crate) struct Question {
+    pub(crate) name: &'static str,
+    topic: &'static str,
+    text: &'static str,
+    /// The id of the story that answers it.
+    pub(crate) story: &'static str,
+    pub(crate) scenario: &'static str,
+}
+
+pub(crate) const QUESTIONS: [Question; 4] = [
+    Question {
+        name: "split-brain",
+        topic: "Split brain",
+        text: "Can two controllers be active at once?",
+        story: "split-brain",
+        scenario: include_str!("questions/split-brain.yaml"),
+    },
+    Question {
+        name: "lost-site",
+        topic: "Losing a site",
+        text: "Does a cluster in two data centres survive the loss of one?",
+        story: "write-outage",
+        scenario: include_str!("questions/lost-site.yaml"),
+    },
+    Question {
+        name: "acks-1",
+        topic: "Data loss",
+        text: "How does `acks=1` lose acknowledged records?",
+        story: "data-loss",
+        scenario: include_str!("questions/acks-1.yaml"),
+    },
+    Question {
+        name: "lagging-mirror",
+        topic: "A lagging mirror",
+        text: "What is missing after a failover to a mirror?",
+        story: "failover",
+        scenario: include_str!("questions/lagging-mirror.yaml"),
+    },
+];
 
 /// The library scenario, title and summary of each layout.
 pub(crate) const LAYOUTS: [(&str, &str, &str); 5] = [
     ("stretch-cluster", "Stretch cluster", "Four brokers and four ZooKeeper servers over London and Frankfurt."),
     ("two-sites-witness", "Witness", "Brokers in two data centres, and a third KRaft controller."),
     ("three-zones", "Three zones", "A broker and a KRaft controller in each of three availability zones."),
-    ("mirror-wan-cut", "Mirror", "MirrorMaker 2 copies a cluster in London to one in Frankfurt."),
+    ("dr-active-passive", "Mirror", "MirrorMaker 2 copies a cluster in London to a standby in Frankfurt."),
     ("zookeeper-to-kraft", "Migration", "The stretch cluster migrates from ZooKeeper to KRaft across a WAN cut."),
 ];
 
@@ -52,6 +93,7 @@ pub(crate) fn list() -> Result<Value, String> {
     };
     Ok(json!({
         "build": faultline_report::VERSION,
+        "questions": QUESTIONS.map(|it| json!({"name": it.name, "topic": it.topic, "text": it.text, "story": it.story})),
         "layouts": LAYOUTS.into_iter().map(layout).collect::<Result<Vec<_>, String>>()?,
         "bugs": BUGS.into_iter().map(bug).collect::<Result<Vec<_>, String>>()?,
     }))

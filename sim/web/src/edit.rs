@@ -1,18 +1,22 @@
 //! The changes that a user makes to an experiment.
 
+use faultline_campaigns::advice::{self, Server};
 use faultline_report::plan::{Plan, read_back};
-use faultline_report::report::gates::Gates;
-use faultline_report::rerun::allowance::without_allowed_bugs;
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::{Fault, HostSelector, Place, Route};
 use faultline_scenario::netem::Netem;
-use faultline_scenario::schedule::{FOREVER, Planned};
+use faultline_scenario::schedule::{FOREVER, Planned, Schedule};
 use faultline_scenario::wan::{PERMANENT_PHASE, SLOW_DELAY, SiteFailure};
+use faultline_studies::dr;
+use faultline_types::id::ClusterId;
 use faultline_types::time::Span;
 use serde::Deserialize;
 
 use crate::experiment::{Experiment, parse_seed};
 use crate::source::settings;
+
+/// The shortest and the longest time in which clients start after a failover.
+const CLIENTS_START: (Span, Span) = (Span::from_secs(5), Span::from_secs(10));
 
 /// A change. Faults are given by their ids in the experiment's schedule.
 #[derive(Deserialize)]
@@ -34,8 +38,9 @@ pub(crate) enum Edit {
     Set {
         settings: String,
     },
-    FixBug {
-        bug: String,
+    AddServer {
+        server: Server,
+        site: String,
     },
     Seed {
         seed: String,
@@ -69,11 +74,16 @@ pub(crate) enum Action {
     PowerLoss,
     Kill,
     Pause,
+    /// The applications move to the standby cluster in this site.
+    FailOver,
+    /// They move back to the primary cluster in this site.
+    FailBack,
 }
 
 impl Period {
     fn apply(&self, planned: Planned) -> Planned {
         let duration = self.duration.map_or(FOREVER, |ms| Span::from_ms(ms.into()));
+        let duration = if is_move(&planned) { Span::ZERO } else { duration };
         Planned { at: Span::from_ms(self.at.into()), duration, ..planned }
     }
 }
@@ -85,7 +95,11 @@ impl Edit {
         let changed = match self {
             Self::Add { target, action, period } => {
                 let added = target.faults(*action, scenario)?.into_iter().map(|planned| period.apply(planned));
-                with_faults(&plan, |_, planned| Some(planned), added)
+                let mut changed = with_faults(&plan, |_, planned| Some(planned), added);
+                if matches!(action, Action::FailBack) {
+                    dr::add_failback_mirror(&mut changed);
+                }
+                changed
             }
             Self::Move { faults, period } => {
                 with_faults(&plan, |id, it| Some(if faults.contains(&id) { period.apply(it) } else { it }), [])
@@ -94,15 +108,18 @@ impl Edit {
             Self::Set { settings: text } => {
                 scenario.with_settings(&settings(text)?).map_err(|why| format!("--set {why}"))?
             }
-            Self::FixBug { bug } => {
-                let allowed_bugs = scenario.defects().iter().filter(|it| it.word() == bug).collect();
-                let fixed = without_allowed_bugs(scenario, &Gates { allowed_bugs, ..Gates::default() });
-                Scenario { demonstrates: None, ..fixed }
-            }
+            Self::AddServer { server, site } => return written(&advice::with_server(&plan, *server, site)?),
             Self::Seed { seed } => return Ok(Experiment::of(scenario, parse_seed(seed)?.into())),
         };
         Ok(Experiment::of(&read_back(&changed, "the change does not fit the scenario")?, plan.seeds))
     }
+}
+
+/// Returns the experiment of a run whose schedule may differ from that of its scenario.
+pub(crate) fn written(plan: &Plan) -> Result<Experiment, String> {
+    let is_own = Schedule::draw(&plan.scenario, plan.seeds.faults) == plan.schedule;
+    let scenario = if is_own { (*plan.scenario).clone() } else { with_faults(plan, |_, planned| Some(planned), []) };
+    Ok(Experiment::of(&read_back(&scenario, "the change does not fit the scenario")?, plan.seeds))
 }
 
 /// Returns the scenario with its schedule written out, changed and extended.
@@ -120,7 +137,7 @@ fn with_faults(
     let kept = std::mem::take(&mut scenario.faults).into_iter().enumerate().filter_map(|(id, it)| change(id, it));
     scenario.faults = kept.chain(added).collect();
     scenario.faults.sort_by_key(|planned| planned.at);
-    let end = |it: &Planned| if it.is_permanent() { it.at + PERMANENT_PHASE } else { it.end() };
+    let end = |it: &Planned| if it.is_permanent() || is_move(it) { it.at + PERMANENT_PHASE } else { it.end() };
     scenario.phases.faults = scenario.faults.iter().map(end).fold(scenario.phases.faults, Span::max);
     scenario
 }
@@ -134,6 +151,9 @@ impl Target {
         let (site, peers) = match self {
             Self::Process { name } => return of_process(name, action, scenario).map(|planned| vec![planned]),
             Self::Link { from, to } => (site(from)?, vec![Place::Site(site(to)?)]),
+            Self::Site { name } if matches!(action, Action::FailOver | Action::FailBack) => {
+                return moves(name, action, scenario);
+            }
             Self::Site { name } => (site(name)?, Vec::new()),
         };
         let failure = match action {
@@ -142,9 +162,43 @@ impl Target {
             Action::Slow => SiteFailure::Slow,
             Action::PowerLoss if peers.is_empty() => SiteFailure::PowerLoss,
             Action::PowerLoss | Action::Kill | Action::Pause => return Err("this fault needs a process".to_owned()),
+            Action::FailOver | Action::FailBack => return Err("a failover needs a site".to_owned()),
         };
         Ok(failure.towards(topology, site, peers, SLOW_DELAY).into_iter().map(untimed).collect())
     }
+}
+
+/// Returns whether a fault moves applications between clusters, which takes no time of its own.
+pub(crate) fn is_move(planned: &Planned) -> bool {
+    matches!(planned.fault, Fault::FailOver { .. } | Fault::FailBack { .. } | Fault::Redirect { .. })
+}
+
+/// Returns the sites to which applications can move: that of a mirror's standby target, and that of its source.
+pub(crate) fn failover_sites(scenario: &Scenario) -> Option<[(ClusterId, String); 2]> {
+    let mirror = scenario.mirrors.iter().find(|mirror| scenario.seen_from(mirror.to).workload.stands_by)?;
+    let site = |id| {
+        let host = scenario.seen_from(id).cluster.kafka.brokers.first()?.host;
+        Some((id, scenario.topology.site_name_of(host).to_owned()))
+    };
+    Some([site(mirror.to)?, site(mirror.from)?])
+}
+
+/// Returns the faults with which `sim dr` fails over or back, with clients that start within seconds.
+fn moves(site: &str, action: Action, scenario: &Scenario) -> Result<Vec<Planned>, String> {
+    let [standby, primary] = failover_sites(scenario).ok_or("a failover needs a mirror to a standby cluster")?;
+    let (first, last) = CLIENTS_START;
+    let ((cluster, own), faults) = match action {
+        Action::FailBack if !scenario.faults.iter().any(|it| matches!(it.fault, Fault::FailOver { .. })) => {
+            return Err(format!("a failback needs a failover; click {} first", standby.1));
+        }
+        Action::FailBack => (primary, vec![Fault::FailBack { first, last }]),
+        // Clients that start again at the old site connect to the new one.
+        _ => (standby, vec![Fault::Redirect { first: Span::ZERO, last: Span::ZERO }, Fault::FailOver { first, last }]),
+    };
+    if own != site {
+        return Err(format!("applications can move only to {own} in this way"));
+    }
+    Ok(faults.into_iter().map(|fault| Planned { cluster, ..Planned::new(Span::ZERO, Span::ZERO, fault) }).collect())
 }
 
 fn of_process(name: &str, action: Action, scenario: &Scenario) -> Result<Planned, String> {
@@ -160,6 +214,7 @@ fn of_process(name: &str, action: Action, scenario: &Scenario) -> Result<Planned
         Action::PowerLoss => Fault::HostCrash { host, unsynced: Default::default() },
         Action::Kill => Fault::Kill { process },
         Action::Pause => Fault::Pause { process },
+        Action::FailOver | Action::FailBack => return Err("a failover needs a site".to_owned()),
     };
     Ok(Planned { cluster: target.cluster, ..Planned::new(Span::ZERO, Span::ZERO, fault) })
 }

@@ -9,6 +9,7 @@ pub mod bindings;
 mod catalogue;
 mod edit;
 mod experiment;
+mod figures;
 mod files;
 mod link;
 mod run;
@@ -36,9 +37,13 @@ enum Request {
     Open { source: Source },
     Follow { link: String },
     Run { experiment: Experiment, edit: Option<Edit> },
+    Verdict { experiment: Experiment },
+    Changes { before: Experiment, after: Experiment },
     Explain { experiment: Experiment },
-    Search { experiment: Experiment, budget: String, first_seed: u64 },
+    Search { experiment: Experiment, wanted: search::Wanted, budget: String, first_seed: u64 },
     Share { experiment: Experiment },
+    ShareAudit { source: Source, goal: audit::Goal },
+    FollowAudit { link: String },
     Record { experiment: Experiment },
 }
 
@@ -56,7 +61,15 @@ pub fn handle(request: &str, updates: Updates<'_>) -> Result<Value, String> {
         Request::Run { experiment, edit: None } => run::run(&experiment, updates),
         Request::Run { experiment, edit: Some(edit) } => run::run(&edit.apply(&experiment)?, updates),
         Request::Explain { experiment } => run::explain(&experiment),
-        Request::Search { experiment, budget, first_seed } => search::search(&experiment, &budget, first_seed, updates),
+        Request::Verdict { experiment } => run::verdict(&experiment, updates),
+        Request::Changes { before, after } => {
+            Ok(json!(figures::changes(&before.plan()?.scenario, &after.plan()?.scenario)))
+        }
+        Request::Search { experiment, wanted, budget, first_seed } => {
+            search::search(&experiment, wanted, &budget, first_seed, updates)
+        }
+        Request::ShareAudit { source, goal } => audit::share(&source, goal),
+        Request::FollowAudit { link } => Ok(json!(link::decode_audit(&link)?)),
         Request::Share { experiment } => Ok(json!(link::encode(&experiment)?)),
         Request::Record { experiment } => run::record(&experiment),
     }

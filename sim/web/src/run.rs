@@ -1,26 +1,27 @@
 //! Runs an experiment: for its report, for the reruns that test the report's claims, or for a replay file.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use faultline_analysis::timeline::{about, grouped};
 use faultline_campaigns::advice;
 use faultline_record::file;
 use faultline_report::page::{self, Collector, Command, Page};
 use faultline_report::plan::Plan;
 use faultline_report::report::command::command;
-use faultline_report::report::numbers::percent;
-use faultline_report::report::scorecard::Scorecard;
+use faultline_report::report::gates::Gates;
 use faultline_report::rerun::Budget;
+use faultline_report::rerun::allowance::without_allowed_bugs;
 use faultline_report::result::RunResult;
 use faultline_run::run::Finished;
+use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Timed;
 use faultline_types::observation::Observed;
-use faultline_types::time::{Instant, Span};
+use faultline_types::time::Instant;
 use serde_json::{Value, json};
 
 use crate::experiment::Experiment;
-use crate::{Updates, progress};
+use crate::{Updates, edit, figures, progress};
 
 /// Virtual seconds between two progress reports.
 const PROGRESS_INTERVAL: u64 = 20;
@@ -28,14 +29,7 @@ const PROGRESS_INTERVAL: u64 = 20;
 /// Runs an experiment without reruns. The verdict is an update, because the page's details take another run.
 pub(crate) fn run(experiment: &Experiment, updates: Updates<'_>) -> Result<Value, String> {
     let plan = experiment.plan()?;
-    let mut figures = Vec::new();
-    let (mut page, finished) = collect(&plan, updates, |_, result| {
-        figures = figures_of(&result.scorecard());
-    });
-    let verdict = json!({
-        "experiment": experiment, "name": plan.scenario.name, "title": page.title, "header": page.header,
-        "description": plan.scenario.description, "figures": figures, "fingerprint": format!("{:016x}", finished.recorded.fingerprint),
-    });
+    let (mut page, verdict) = measure(experiment, &plan, updates);
     updates(json!({"verdict": verdict}));
     page.commands = commands(&plan);
     let html = page::html(&page::add_details(page, &plan, plan.begin()));
@@ -43,23 +37,51 @@ pub(crate) fn run(experiment: &Experiment, updates: Updates<'_>) -> Result<Value
         json!({
             "id": timed.id, "text": timed.text(&plan.scenario), "is_step": timed.fault.operation().is_some(),
             "at": timed.at.as_ms(), "duration": (!timed.is_permanent()).then(|| timed.duration.as_ms()),
+            "is_move": edit::is_move(&timed.planned()),
         })
     };
-    let faults = Vec::from_iter(plan.schedule.faults.iter().map(fault));
-    Ok(json!({"verdict": verdict, "html": html, "faults": faults, "settings": plan.scenario.setting_values()}))
+    let scenario = &plan.scenario;
+    let is_single = scenario.cluster.has_kafka() && scenario.others.is_empty() && !scenario.cluster.kafka.migrates();
+    Ok(json!({
+        "verdict": verdict, "html": html, "faults": Vec::from_iter(plan.schedule.faults.iter().map(fault)),
+        "settings": scenario.setting_values(), "sites": is_single.then_some(&scenario.topology.sites),
+        "failover": edit::failover_sites(scenario).map(|sites| sites.map(|(_, site)| site)),
+    }))
 }
 
-/// Returns the header with its known bugs and tested fixes, and the edits that apply those fixes.
+/// Returns only the verdict, for the earlier run of a comparison.
+pub(crate) fn verdict(experiment: &Experiment, updates: Updates<'_>) -> Result<Value, String> {
+    Ok(measure(experiment, &experiment.plan()?, updates).1)
+}
+
+fn measure(experiment: &Experiment, plan: &Plan, updates: Updates<'_>) -> (Page, Value) {
+    let mut figures = Vec::new();
+    let (page, finished) = collect(plan, updates, |finished, result| figures = figures::of(finished, result));
+    let verdict = json!({
+        "experiment": experiment, "name": plan.scenario.name, "title": page.title, "header": page.header,
+        "description": plan.scenario.description, "figures": figures,
+        "fingerprint": format!("{:016x}", finished.recorded.fingerprint),
+    });
+    (page, verdict)
+}
+
+/// Returns the header with its known bugs and tested fixes, and the experiments that have those fixes applied.
 pub(crate) fn explain(experiment: &Experiment) -> Result<Value, String> {
     let plan = experiment.plan()?;
-    let mut edits = Vec::new();
+    let mut fixes = Vec::new();
     let (page, _) = collect(&plan, &|_| {}, |finished, result| {
-        let fixes = advice::complete(&plan, finished, result, Budget::QUICK);
-        let bugs = plan.scenario.defects().iter().filter(|bug| result.bugs.contains(bug)).map(|bug| bug.word());
-        edits.extend(bugs.map(|bug| json!({"type": "fix-bug", "bug": bug})));
-        edits.extend(fixes.arguments().map(|settings| json!({"type": "set", "settings": settings.join("\n")})));
+        let found = advice::complete(&plan, finished, result, Budget::QUICK);
+        for bug in plan.scenario.defects().iter().filter(|bug| result.bugs.contains(bug)) {
+            let gates = Gates { allowed_bugs: [bug].into_iter().collect(), ..Gates::default() };
+            let fixed = Scenario { demonstrates: None, ..without_allowed_bugs(&plan.scenario, &gates) };
+            let text = format!("Run the same faults without the bug `{}`.", bug.word());
+            fixes.push((text, BTreeSet::new(), Plan::new(fixed, plan.seeds)));
+        }
+        fixes.extend(found.applied().map(|(text, risks, changed)| (text, risks, changed.clone())));
     });
-    Ok(json!({"header": page.header, "fixes": edits}))
+    let fix =
+        |(text, risks, changed)| Ok(json!({"text": text, "risks": risks, "experiment": edit::written(&changed)?}));
+    Ok(json!({"header": page.header, "fixes": fixes.into_iter().map(fix).collect::<Result<Vec<_>, String>>()?}))
 }
 
 /// Returns the replay file in Base64, with the run's fingerprint.
@@ -87,18 +109,6 @@ fn collect(plan: &Plan, updates: Updates<'_>, rerun: impl FnOnce(&Finished, &mut
         ControlFlow::Continue(())
     });
     (page::with_reruns(collector, &finished, |result, _| rerun(&finished, result)), finished)
-}
-
-/// Returns the label and value of each figure that the page compares between two runs.
-fn figures_of(Scorecard { metrics, more }: &Scorecard) -> Vec<(&'static str, String)> {
-    let span = |span: Span| if span == Span::ZERO { "none".to_owned() } else { about(span) };
-    vec![
-        ("Records lost", grouped(metrics.lost_records)),
-        ("Write outage", span(metrics.write_outage_ns)),
-        ("Read outage", more.read_outage_text()),
-        ("Acked within 1 s", metrics.availability_ppm.map_or_else(|| "not measured".to_owned(), percent)),
-        ("Split brain", span(metrics.split_brain_ns)),
-    ]
 }
 
 fn commands(plan: &Plan) -> Vec<Command> {

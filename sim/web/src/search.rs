@@ -8,12 +8,16 @@ use faultline_campaigns::same_cause::SameCause;
 use faultline_record::shrink::{Budget, Case, Scope, Target, Watcher, shrink_within};
 use faultline_report::plan::{Plan, read_back};
 use faultline_report::report::failure;
-use faultline_report::report::gates::Gates;
+use faultline_report::report::gates::{Gates, is_gate};
+use faultline_report::report::scorecard::harm;
+use faultline_scenario::Scenario;
 use faultline_scenario::budget::FaultBudget;
 use faultline_scenario::swarm::{Configuration, Profile, Swarm};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::experiment::Experiment;
+use crate::figures::GOAL_OUTAGE;
 use crate::source::flag;
 use crate::{Updates, progress};
 
@@ -22,43 +26,85 @@ const SCHEDULES: u64 = 100;
 /// Most runs that shrinking may take.
 const SHRINK_RUNS: u64 = 80;
 
-/// Searches for a violated invariant or a lost acknowledged record. Within a fault `budget`, a cluster that does not
-/// recover fails too. An operator's steps are kept, and rule out a budget.
+/// The kind of failure to look for. A violated invariant always counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Wanted {
+    DataLoss,
+    SplitBrain,
+    NoRecovery,
+    LongOutage,
+}
+
+impl Wanted {
+    fn gates(self) -> Gates {
+        let mut gates = Gates::default();
+        match self {
+            Self::DataLoss => gates.limits.max_lost = Some(0),
+            Self::SplitBrain => gates.fail_on_split_brain = true,
+            Self::NoRecovery => gates.fail_on_no_recovery = true,
+            Self::LongOutage => gates.limits.max_outage = Some(GOAL_OUTAGE),
+        }
+        gates
+    }
+}
+
+/// Returns the first schedule that fails, shrunk, or else the worst. An operator's steps are kept, and rule out a fault
+/// `budget`.
 pub(crate) fn search(
     experiment: &Experiment,
+    wanted: Wanted,
     budget: &str,
     first_seed: u64,
     updates: Updates<'_>,
 ) -> Result<Value, String> {
     let mut base = (*experiment.plan()?.scenario).clone();
     base.drop_schedule_expectations();
-    if base.demonstrates.take().is_some() {
-        base.description.clear();
-    }
+    base.demonstrates = None;
     base.faults.retain(|planned| planned.fault.operation().is_some());
     let has_steps = !base.faults.is_empty();
-    let fault_budget = flag("--fault-budget", budget, |text| {
+    let parse = |text: &str| {
         let budget: FaultBudget = text.parse()?;
         budget.check(&base)?;
         if has_steps { Err("it cannot limit an operator's steps".to_owned()) } else { Ok(budget) }
-    })?;
-    let options = Options { fault_budget, light_load: !has_steps, ..Options::default() };
-    let mut gates = options.add_gates(Gates::default());
-    gates.limits.max_lost = Some(0);
+    };
+    let mut budgets = vec![flag("--fault-budget", budget, parse)?];
+    // Only a budget generates the permanent loss of a host or site, so the widest search takes turns with them.
+    if budgets == [None] {
+        budgets.extend(["one-site", "one-host"].into_iter().filter_map(|text| parse(text).ok()).map(Some));
+    }
+
+    let gates = wanted.gates();
     let configuration = if has_steps { Configuration::KeptSchedule } else { Configuration::Kept };
     let swarm = Swarm { base, profile: Profile::Everything, configuration };
-    let mut cases = Cases::new(&swarm, options, swarm.world(0).into());
+    let cases = |fault_budget| {
+        let options = Options { fault_budget, light_load: !has_steps, ..Options::default() };
+        Cases::new(&swarm, options, swarm.world(0).into())
+    };
+    let mut sources = Vec::from_iter(budgets.into_iter().map(cases));
+    let mut worst = None;
     for done in 0..SCHEDULES {
         progress(updates, "Trying schedules", done, SCHEDULES);
-        let case = cases.case(first_seed.saturating_add(done));
+        let (seed, count) = (first_seed.saturating_add(done), sources.len() as u64);
+        let case = sources[(seed % count) as usize].case(seed / count);
         let case = Case::new(&case.scenario, case.seeds, &case.schedule);
-        let plan = Plan::new(read_back(&case.scenario, "a generated schedule is invalid")?, case.seeds);
-        let (finished, ..) = failure::diagnose(plan.begin(), &gates, &mut |_| ControlFlow::Continue(()));
+        // The generator's description names its profile, which means nothing to a visitor.
+        let scenario =
+            Scenario { description: String::new(), ..read_back(&case.scenario, "a generated schedule is invalid")? };
+        let plan = Plan::new(scenario, case.seeds);
+        let (finished, result, _) = failure::diagnose(plan.begin(), &gates, &mut |_| ControlFlow::Continue(()));
         if let Some(violation) = finished.outcome.violation {
-            return Ok(json!({"schedules": done + 1, "found": shrink(&plan, violation.law, gates, updates)?}));
+            let mut found = shrink(&plan, violation.law.clone(), gates, updates)?;
+            found["is_wanted"] = is_gate(&violation.law).into();
+            return Ok(json!({"schedules": done + 1, "found": found, "worst": null}));
+        }
+        let card = result.scorecard();
+        let harm = harm(&card.metrics, &card.more);
+        if worst.as_ref().is_none_or(|(most, _)| harm > *most) {
+            worst = Some((harm, Experiment::of(&plan.scenario, plan.seeds)));
         }
     }
-    Ok(json!({"schedules": SCHEDULES, "found": null}))
+    Ok(json!({"schedules": SCHEDULES, "found": null, "worst": worst.map(|(_, experiment)| experiment)}))
 }
 
 fn shrink(plan: &Plan, law: String, gates: Gates, updates: Updates<'_>) -> Result<Value, String> {
@@ -69,7 +115,9 @@ fn shrink(plan: &Plan, law: String, gates: Gates, updates: Updates<'_>) -> Resul
     let watcher = Progress { updates, runs: AtomicU64::new(0) };
     let shrunk = shrink_within(Scope::SameCluster, &case, &target, &subject, &budget, &watcher)
         .map_err(|_| "internal error: the failure did not repeat".to_owned())?;
+    let has_steps = |case: &Case| case.scenario.faults.iter().any(|planned| planned.fault.operation().is_some());
     Ok(json!({
+        "has_dropped_steps": has_steps(&case) && !has_steps(&shrunk.case),
         "experiment": Experiment::of(&shrunk.case.scenario, shrunk.case.seeds), "is_minimal": shrunk.minimal.is_some(),
         "faults_before": case.scenario.faults.len(), "faults": shrunk.case.scenario.faults.len(),
     }))

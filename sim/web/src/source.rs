@@ -8,6 +8,7 @@ use faultline_record::{base, file};
 use faultline_report::plan::first_seed;
 use faultline_scenario::census::{self, Census};
 use faultline_scenario::expect::Expect;
+use faultline_scenario::mirror::LagBound;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::units::parse_span;
 use faultline_scenario::{Scenario, library};
@@ -15,7 +16,7 @@ use faultline_types::time::Span;
 use faultline_types::zk::release::ZooKeeperRelease;
 use serde::Deserialize;
 
-use crate::catalogue::LAYOUTS;
+use crate::catalogue::{LAYOUTS, QUESTIONS};
 use crate::experiment::{Experiment, Opened};
 use crate::files::Files;
 
@@ -28,6 +29,8 @@ const FAULT_PHASE: Span = Span::from_secs(90);
 pub(crate) struct Source {
     /// A built-in scenario, instead of files.
     library: Option<String>,
+    /// The name of a question of the start page, instead of either.
+    question: Option<String>,
     files: Files,
     corrections: Corrections,
 }
@@ -201,6 +204,9 @@ impl Source {
         if let Some((path, bytes)) = self.replay_file() {
             return Opened::of_record(&file::from_bytes(path, bytes).map_err(|error| error.to_string())?);
         }
+        if let Some(name) = &self.question {
+            return question(name);
+        }
         let Import { mut scenario, censuses, .. } = self.import()?;
         if LAYOUTS.iter().any(|(name, ..)| self.library.as_deref() == Some(name)) {
             scenario = small(&scenario)?;
@@ -213,13 +219,29 @@ impl Source {
     }
 }
 
+fn question(name: &str) -> Result<Opened, String> {
+    let question = QUESTIONS.iter().find(|it| it.name == name).ok_or_else(|| format!("there is no question {name}"))?;
+    let scenario = Scenario::parse(name, question.scenario).map_err(|errors| lines(&errors))?;
+    let scenario = without_limits(scenario.with_setting("offsets.topic.num.partitions", "3")?);
+    Ok(Opened::new(Experiment::of(&scenario, first_seed(&scenario).into())))
+}
+
+/// Removes the expectations and the limits on mirror lag. The visitor has not written them, and is about to add faults
+/// that they do not foresee.
+fn without_limits(scenario: Scenario) -> Scenario {
+    let mut scenario = scenario.in_each_cluster(|one| one.expect = Expect::default());
+    for mirror in &mut scenario.mirrors {
+        mirror.lag = LagBound::default();
+    }
+    scenario
+}
+
 /// Returns a layout that runs within a second, with few partitions and a light load. It has no faults, unless they
 /// belong to an operator's steps.
 fn small(layout: &Scenario) -> Result<Scenario, String> {
     let few = layout.with_setting("offsets.topic.num.partitions", "3")?.in_each_cluster(|it| it.limit_topics(1, 4));
-    let mut scenario = Scenario { faults: layout.faults.clone(), chaos: None, ..light_load(&few, Census::of(&few)) };
-    // The visitor has not written the expectations, and is about to add faults that they do not foresee.
-    scenario.expect = Expect::default();
+    let light = Scenario { faults: layout.faults.clone(), chaos: None, ..light_load(&few, Census::of(&few)) };
+    let mut scenario = without_limits(light);
     if scenario.faults.iter().all(|planned| planned.fault.operation().is_none()) {
         (scenario.faults, scenario.description) = Default::default();
         scenario.phases.faults = FAULT_PHASE;

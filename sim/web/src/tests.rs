@@ -7,7 +7,7 @@ use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine as _};
 use faultline_record::file;
 use serde_json::{Value, json};
 
-use crate::catalogue::{BUGS, LAYOUTS};
+use crate::catalogue::{BUGS, LAYOUTS, QUESTIONS};
 
 const BROKER: &str = "process.roles=broker,controller\nnode.id=1\ncontroller.quorum.voters=1@one:9093\n\
                       listeners=PLAINTEXT://one:9092,CONTROLLER://one:9093\ncontroller.listener.names=CONTROLLER\n";
@@ -38,6 +38,30 @@ fn edit(experiment: &Value, edit: &Value) -> Result<Value, String> {
 fn faults(experiment: &Value) -> Vec<(u64, String)> {
     let plan = serde_json::from_value::<crate::Experiment>(experiment.clone()).unwrap().plan().unwrap();
     plan.schedule.faults.iter().map(|timed| (timed.at.as_ms(), timed.text(&plan.scenario))).collect()
+}
+
+fn changes(before: &Value, after: &Value) -> Vec<String> {
+    serde_json::from_value(ask(&json!({"type": "changes", "before": before, "after": after})).unwrap()).unwrap()
+}
+
+/// Returns the figures of a run by their labels.
+fn figures(experiment: &Value) -> BTreeMap<String, String> {
+    let figures = ask(&json!({"type": "verdict", "experiment": experiment})).unwrap()["figures"].take();
+    serde_json::from_value::<Vec<(String, String)>>(figures).unwrap().into_iter().collect()
+}
+
+/// Returns the sentences of each story in the report of a run.
+fn stories(experiment: &Value) -> BTreeMap<String, Vec<String>> {
+    let ran = ask(&json!({"type": "run", "experiment": experiment})).unwrap();
+    let data = ran["html"].as_str().unwrap().split("application/json\">").nth(1).unwrap().split("</script>").next();
+    let page: Value = serde_json::from_str(data.unwrap()).unwrap();
+    let text = |value: &Value| value.as_str().unwrap().to_owned();
+    let steps = |scene: &Value| scene["steps"].as_array().unwrap().iter().map(|step| text(&step["text"])).collect();
+    page["header"]["scenes"].as_array().unwrap().iter().map(|scene| (text(&scene["id"]), steps(scene))).collect()
+}
+
+fn question(name: &str) -> Value {
+    open(&json!({"question": name})).unwrap()
 }
 
 fn add(target: &Value, action: &str, at: u32) -> Value {
@@ -90,8 +114,8 @@ fn faults_are_added_moved_and_deleted_by_their_ids() {
 fn a_bug_is_named_by_a_rerun_and_its_fix_passes() {
     let experiment = layout("misrouted-connection");
     let fixes = ask(&json!({"type": "explain", "experiment": experiment})).unwrap()["fixes"].take();
-    assert_eq!(fixes[0], json!({"type": "fix-bug", "bug": "misrouted-connection"}));
-    let fixed = ask(&json!({"type": "run", "experiment": experiment, "edit": fixes[0]})).unwrap();
+    assert_eq!(changes(&experiment, &fixes[0]["experiment"]), ["Fixed the bug `misrouted-connection`"]);
+    let fixed = ask(&json!({"type": "run", "experiment": fixes[0]["experiment"]})).unwrap();
     assert_ne!(fixed["verdict"]["header"]["status"], "fail");
 }
 
@@ -190,10 +214,80 @@ fn bad_files_get_the_errors_of_the_command_line() {
 #[test]
 fn a_search_finds_and_shrinks_the_loss_of_a_cluster_with_weak_acks() {
     let weak = edit(&layout("three-zones"), &json!({"type": "set", "settings": "enable.idempotence=false\nacks=1"}));
-    let search = json!({"type": "search", "experiment": weak.unwrap(), "budget": "one-host", "first_seed": 0});
+    let search = json!({"type": "search", "experiment": weak.unwrap(), "wanted": "data-loss", "budget": "one-host", "first_seed": 0});
     let found = ask(&search).unwrap()["found"].take();
     assert_eq!(found["faults"], faults(&found["experiment"]).len());
     assert!(found["faults"].as_u64() <= found["faults_before"].as_u64(), "{found}");
     let run = ask(&json!({"type": "run", "experiment": found["experiment"]})).unwrap();
     assert!(run["verdict"]["header"]["headline"].as_str().unwrap().contains("lost"), "{}", run["verdict"]["header"]);
+}
+
+#[test]
+fn every_question_has_the_story_that_answers_it() {
+    let answers = ["two controllers were active", "which is no quorum", "With acks=1", "(the RPO)"];
+    for (asked, answer) in QUESTIONS.iter().zip(answers) {
+        let stories = stories(&question(asked.name));
+        assert!(stories[asked.story].iter().any(|step| step.contains(answer)), "{}: {stories:#?}", asked.name);
+    }
+}
+
+#[test]
+fn the_fix_for_a_lost_site_adds_a_witness_and_meets_the_goal() {
+    let experiment = question("lost-site");
+    let before = figures(&experiment);
+    assert_eq!([&before["Goal"], &before["Write outage"]], ["missed", "permanent"]);
+    let fixed = ask(&json!({"type": "explain", "experiment": experiment})).unwrap()["fixes"][0]["experiment"].take();
+    let changes = changes(&experiment, &fixed);
+    assert!(changes.contains(&"Added zk5 in witness".to_owned()), "{changes:?}");
+    assert_eq!(figures(&fixed)["Goal"], "met");
+}
+
+#[test]
+fn a_mirror_fails_over_and_back() {
+    let site = |name| json!({"type": "site", "name": name});
+    let lost = edit(&layout("dr-active-passive"), &add(&site("london"), "power-loss", 20_000)).unwrap();
+    let refused = edit(&lost, &add(&site("london"), "fail-back", 50_000)).unwrap_err();
+    assert!(refused.contains("needs a failover"), "{refused}");
+    let away = edit(&lost, &add(&site("frankfurt"), "fail-over", 30_000)).unwrap();
+    let back = edit(&away, &add(&site("london"), "fail-back", 150_000)).unwrap();
+    let figures = figures(&back);
+    // The operator acts after 10 s, and the clients start within 5 to 10 s.
+    let rto: u64 = figures["RTO"].trim_end_matches(" s").parse().unwrap();
+    assert!((15..=21).contains(&rto) && figures["RTO of the failback"] != "never", "{figures:?}");
+}
+
+#[test]
+fn an_added_server_is_listed_and_a_lost_site_takes_it_too() {
+    let experiment = question("lost-site");
+    let add = |server, site| edit(&experiment, &json!({"type": "add-server", "server": server, "site": site})).unwrap();
+    assert_eq!(changes(&experiment, &add("voter", "paris")), ["Added zk5 in paris"]);
+    assert_eq!(faults(&add("broker", "london")).len(), faults(&experiment).len() + 1);
+}
+
+#[test]
+fn a_search_finds_a_split_brain_and_otherwise_returns_the_worst_run() {
+    let search = |name, wanted, budget| {
+        ask(&json!({"type": "search", "experiment": layout(name), "wanted": wanted, "budget": budget, "first_seed": 0}))
+            .unwrap()
+    };
+    let found = search("three-zones", "split-brain", "one-host")["found"].take();
+    assert_ne!(figures(&found["experiment"])["Split brain"], "none");
+    // The widest search includes the narrower ones.
+    assert_eq!(search("stretch-cluster", "no-recovery", "")["found"]["is_wanted"], true);
+    let nothing = search("stretch-cluster", "data-loss", "one-host");
+    assert!(nothing["found"].is_null());
+    assert_ne!(figures(&nothing["worst"])["Write outage"], "none");
+}
+
+#[test]
+fn a_link_to_an_audit_has_its_cluster_and_goal_but_no_password() {
+    let source = files(&[("server.properties", &format!("{BROKER}ssl.key.password=hunter2\nmin.insync.replicas=1\n"))]);
+    let goal = json!({"survive": ["broker-killed"], "max_outage": "5s", "max_lost": "0", "migration": false});
+    let shared = ask(&json!({"type": "share-audit", "source": source, "goal": goal})).unwrap();
+    let opened = ask(&json!({"type": "follow-audit", "link": shared["link"]})).unwrap();
+    assert_eq!((&opened["goal"], &opened["scenario"]), (&goal, &shared["scenario"]));
+    let scenario = opened["scenario"].as_str().unwrap();
+    assert!(!scenario.contains("hunter2"));
+    let headline = |source| ask(&json!({"type": "audit", "source": source, "goal": goal})).unwrap()["headline"].take();
+    assert_eq!(headline(files(&[("shared.yaml", scenario)])), headline(source));
 }

@@ -1,61 +1,56 @@
 /** The experiment view: a run whose faults and settings the user changes. */
+import { audit } from "./audit.js";
+import { showControls } from "./controls.js";
+import { encode } from "./files.js";
+import { addLinks } from "./manual.js";
+import { FORGETFUL, recall, remember } from "./memory.js";
 import { addPlayback } from "./playback.js";
-import { share } from "./share.js";
+import { askForSearch, forgetSearches } from "./search.js";
+import { RECEIVED, readLink, shareRun } from "./share.js";
 import { stage } from "./stage.js";
 import { status } from "./status.js";
+import { showChanges, showFigures, showFixes, showHeader } from "./summary.js";
 import { addTargets } from "./targets.js";
 import { addTrack } from "./track.js";
 import { reveal, show } from "./views.js";
 
-const { by, make, rich } = faultline;
+const { by, rich } = faultline;
 const task = status("experiment-status");
-const frame = stage("experiment-stage", "Topology and timeline of the run");
+const frame = stage("experiment-stage", "Story, replicas, topology and timeline of the run");
 const view = by("view-experiment");
-const [undo, search, sharing] = ["undo", "search", "share"].map((id) => /** @type {HTMLButtonElement} */ (by(id)));
+const [undo, search, auditing, sharing] = ["undo", "search", "experiment-audit", "share"].map((id) => /** @type {HTMLButtonElement} */ (by(id)));
 const [setting, seed] = ["setting", "seed"].map((id) => /** @type {HTMLInputElement} */ (by(id).querySelector("input")));
-const budget = /** @type {HTMLSelectElement} */ (by("budget"));
 /** Seconds at which the cursor starts in a run without faults. */
 const FIRST_CURSOR = 10;
 
 /** @typedef {Requests["run"][1]} Ran */
 /** @type {Ran | null} The run whose report is shown. */
 let current = null;
-/** @type {RunVerdict | undefined} The run that was shown before it. */
+/** @type {RunVerdict | undefined} The run that it is compared with. */
 let compared;
-/** @type {RunVerdict[]} The runs before each change. */
+/** @type {Experiment[]} The experiments before each change. */
 let earlier = [];
-/** The first seed of the next search. */
-let searched = 0;
 
 /** @param {string} text */
-const notify = (text) => Object.assign(by("notice"), { textContent: text, hidden: !text });
+const notify = (text) => {
+  by("notice").hidden = !text;
+  by("notice").replaceChildren(...rich(text));
+  addLinks(by("notice"));
+};
 
-/**
- * @param {string} title
- * @param {Verdict} header
- */
-const showHeader = (title, header) => faultline.verdict(title, header, (at) => frame.report()?.timeline.goTo(at));
+/** @param {number} at */
+const goTo = (at) => frame.report()?.timeline.goTo(at);
 
 /**
  * @param {RunVerdict} now
  * @param {RunVerdict | undefined} before
  */
 const showVerdict = (now, before) => {
-  const runs = before ? [before, now] : [now];
-  /** @type {(label: string, cells: HTMLElement[]) => HTMLElement} */
-  const row = (label, cells) => make("tr", {}, make("th", { scope: "row", textContent: label }), ...cells);
-  const badge = (/** @type {Status} */ status) => make("strong", { className: `badge ${status}`, textContent: status.toUpperCase() });
-  const head = ["Before", "After"].map((textContent) => make("th", { scope: "col", textContent }));
-  by("figures").replaceChildren(
-    ...(before ? [make("tr", {}, make("td", {}), ...head)] : []),
-    row("Verdict", runs.map((run) => make("td", {}, badge(run.header.status)))),
-    ...now.figures.map(([label], index) => row(label, runs.map((run) => {
-      const textContent = run.figures[index][1];
-      return make("td", { textContent, className: textContent === runs[0].figures[index][1] ? "" : "changed" });
-    }))));
-  showHeader(now.title, now.header);
+  showHeader(now.title, now.header, goTo);
+  showFigures(now, before);
+  showFixes([], () => {});
   by("description").replaceChildren(...rich(now.description.replaceAll("\n", " ")));
-  by("fixes").replaceChildren();
+  addLinks(by("description"));
   by("fingerprint").textContent = now.fingerprint;
   seed.value = now.experiment.seed;
   view.classList.remove("stale");
@@ -63,58 +58,68 @@ const showVerdict = (now, before) => {
 
 /**
  * @param {Ran} ran
- * @param {boolean} keepsView Whether the cursor and the zoom stay as they are.
+ * @param {{story?: string, at?: number, keepsView?: boolean}} place Without any, the report opens on its first step.
  */
-const showReport = ({ html, faults }, keepsView) => frame.show(html, (report, previous) => {
+const showReport = (ran, { story, at, keepsView }) => frame.show(ran.html, (report, previous) => {
   const { timeline } = report;
+  timeline.stories?.open(story ?? previous?.timeline.stories?.current());
   if (previous && keepsView) {
     const { view, run } = previous.timeline;
     if (view.from > run.from || view.to < run.to) timeline.look(view.from, view.to);
     timeline.moveCursor(view.at);
-  } else if (faults.length === 0) {
-    timeline.moveCursor(FIRST_CURSOR);
+  } else if (at !== undefined || ran.faults.length === 0) {
+    timeline.moveCursor(at ?? FIRST_CURSOR);
   }
-  addTargets(report, change);
-  addTrack(report, faults, change);
+  addTargets(report, ran.failover, change);
+  addTrack(report, ran.faults, change);
   addPlayback(report);
 });
 
-/** @param {Fix} fix */
-const fixButton = (fix) => make("button", {
-  type: "button",
-  className: "primary",
-  textContent: fix.type === "set" ? `Apply ${fix.settings.replaceAll("\n", ", ")}` : `Fix the bug ${fix.bug}`,
-  onclick: () => change(fix),
-});
+/** @returns {ExperimentState | null} */
+const state = () => {
+  const timeline = frame.report()?.timeline;
+  return current && {
+    experiment: current.verdict.experiment, before: compared?.experiment, earlier, at: timeline?.view.at, story: timeline?.stories?.current(),
+  };
+};
+const save = () => {
+  const own = state();
+  return own === null || remember("experiment", own);
+};
+// The cursor moves too often to store each position.
+addEventListener("pagehide", save);
 
 /**
  * Runs an experiment and shows it. Until then the last run stays, but cannot be changed.
  * @param {string} what
- * @param {(ask: Ask) => Promise<{experiment: Experiment, edit?: Edit, notice?: (run: RunVerdict) => string} | null>} prepare
- * @param {RunVerdict[]} history The runs that Undo can return to.
+ * @param {(ask: Ask) => Promise<Next>} prepare
+ * @param {Experiment[]} history The experiments that Undo can return to.
  */
 const simulate = async (what, prepare, history) => {
-  const before = current?.verdict;
   let isShown = false;
   const hasSucceeded = await task.run(what, async (ask, signal) => {
     const next = await prepare(ask);
-    if (!next) return "";
     view.classList.add("stale");
     view.ariaBusy = "true";
     const { experiment, edit } = next;
+    const before = next.before ? await ask("verdict", { experiment: next.before }) : current?.verdict;
     const ran = await ask("run", { experiment, edit }, ({ verdict }) => verdict && showVerdict(verdict, before));
-    await showReport(ran, edit !== undefined);
-    [current, compared, earlier, isShown, view.ariaBusy] = [ran, before, history, true, null];
-    const { title, header } = ran.verdict;
-    notify(next.notice?.(ran.verdict) ?? "");
-    by("settings").replaceChildren(...Object.entries(ran.settings).map(([key, value]) => make("option", { value: `${key}=${value}` })));
+    const origin = (next.earlier ?? history)[0];
+    const changes = origin ? await ask("changes", { before: origin, after: ran.verdict.experiment }) : [];
+    await showReport(ran, { ...next, keepsView: edit?.type === "move" });
+    [current, compared, earlier, isShown, view.ariaBusy] = [ran, before, next.earlier ?? history, true, null];
+    notify([next.notice?.(ran.verdict), save() ? "" : FORGETFUL].filter(Boolean).join(" "));
+    showChanges(changes);
+    showControls(ran, change);
+    setting.value = "";
     enable();
     signal.throwIfAborted();
+    const { title, header } = ran.verdict;
     if (header.status !== "pass") {
       task.say("Testing causes and fixes\u2026");
       const explained = await ask("explain", { experiment: ran.verdict.experiment });
-      showHeader(title, explained.header);
-      by("fixes").replaceChildren(...explained.fixes.map(fixButton));
+      showHeader(title, explained.header, goTo);
+      showFixes(explained.fixes, apply);
     }
     return `${header.status.toUpperCase()}: ${header.headline}`;
   });
@@ -122,61 +127,60 @@ const simulate = async (what, prepare, history) => {
   view.ariaBusy = null;
   view.classList.remove("stale");
   if (!current) return clear();
-  // Undo the verdict that came before a cancellation, and put a dragged bar back.
+  // Undo the verdict that came before a cancellation, and put a dragged bar and a changed control back.
   if (by("fingerprint").textContent !== current.verdict.fingerprint) showVerdict(current.verdict, compared);
-  await showReport(current, true);
+  showControls(current, change);
+  await showReport(current, { keepsView: true });
 };
 
 const enable = () => {
   undo.disabled = earlier.length === 0;
-  search.disabled = sharing.disabled = current === null;
-  /** @type {HTMLElement} */ (view.querySelector("aside")).style.visibility = current ? "" : "hidden";
-  // A fault budget cannot limit an operator's steps.
-  budget.disabled = current?.faults.some((fault) => fault.is_step) ?? true;
-  if (budget.disabled && current) budget.value = "";
+  search.disabled = auditing.disabled = sharing.disabled = current === null;
+  view.classList.toggle("empty", current === null);
 };
 
 /**
  * Replaces the current run. A second change while one is running would be made to the wrong run, and is refused.
  * @param {string} what
- * @param {(ask: Ask, experiment: Experiment) => ReturnType<Parameters<typeof simulate>[1]>} prepare
- * @param {RunVerdict[]} [history]
+ * @param {(ask: Ask, experiment: Experiment) => Promise<Next>} prepare
+ * @param {Experiment[]} [history]
  */
 const replace = (what, prepare, history) => {
   if (!current) return;
   if (view.ariaBusy) return notify("The last change is still running. Wait for it, or cancel it.");
-  const { verdict } = current;
+  const { experiment } = current.verdict;
   // The fragment of a shared link would no longer describe the run.
   show("experiment");
-  simulate(what, (ask) => prepare(ask, verdict.experiment), history ?? [...earlier, verdict]);
+  simulate(what, (ask) => prepare(ask, experiment), history ?? [...earlier, experiment]);
 };
 
 /** @param {Edit} edit */
 const change = (edit) => {
-  searched = 0;
+  forgetSearches();
   replace("Simulating", async (_, experiment) => ({ experiment, edit }));
 };
 
-undo.onclick = () => replace("Simulating", async () => ({ experiment: earlier[earlier.length - 1].experiment }), earlier.slice(0, -1));
-sharing.onclick = () => current && share(current.verdict);
-budget.onchange = () => { searched = 0; };
+/** @param {Fix} fix */
+const apply = ({ experiment, text }) => {
+  forgetSearches();
+  replace("Simulating", async () => ({ experiment, notice: () => `Applied: ${text}` }));
+};
+
+undo.onclick = () => replace("Simulating", async () => ({ experiment: earlier[earlier.length - 1] }), earlier.slice(0, -1));
+search.onclick = () => askForSearch(current?.faults.some((fault) => fault.is_step) ?? false, (search) => replace("Trying schedules", search));
+auditing.onclick = async () => {
+  if (current) audit({ files: await encode([[`${current.verdict.name}.yaml`, new Blob([current.verdict.experiment.scenario])]]) }, true);
+};
+sharing.onclick = () => {
+  const own = state();
+  if (current && own) shareRun(current.verdict.name, own, current.html);
+};
 by("setting").onsubmit = (event) => { event.preventDefault(); change({ type: "set", settings: setting.value }); };
 by("seed").onsubmit = (event) => { event.preventDefault(); change({ type: "seed", seed: seed.value }); };
-search.onclick = () => replace("Trying schedules", async (ask, experiment) => {
-  notify("");
-  const { schedules, found } = await ask("search", { experiment, budget: budget.value, first_seed: searched });
-  searched += schedules;
-  if (!found) {
-    notify(`None of ${searched} random schedules violated an invariant or lost an acknowledged record. Outages that end with the fault do not count. Search again for more.`);
-    return null;
-  }
-  const limit = found.is_minimal ? "" : " Shrinking stopped at its limit; the command line's `sim shrink` continues from the replay file.";
-  const notice = `Random schedule ${searched} failed, and was shrunk from ${found.faults_before} to ${found.faults} of its faults.${limit}`;
-  return { experiment: found.experiment, notice: () => notice };
-});
 
 const clear = () => {
-  [current, earlier, searched] = [null, [], 0];
+  [current, compared, earlier, setting.value] = [null, undefined, [], ""];
+  forgetSearches();
   frame.clear();
   notify("");
   enable();
@@ -194,17 +198,44 @@ const provenance = ({ build, fingerprint }, run) => {
   return build && build !== own ? `The link was made with Faultline ${build}, and this is ${own}. The run may differ.` : "";
 };
 
+/** @param {(ask: Ask) => Promise<Next>} load */
+const begin = (load) => {
+  clear();
+  simulate("Loading", load, []);
+};
+
 /**
  * Starts another experiment.
  * @param {(ask: Ask) => Promise<Opened>} load
- * @param {boolean} [keepsUrl] Whether the URL is a shared link, which a reload should open again.
+ * @param {string} [story] The story to open on.
  */
-export const open = (load, keepsUrl) => {
-  if (keepsUrl) reveal("experiment"); else show("experiment");
-  clear();
-  budget.value = "one-host";
-  simulate("Loading", async (ask) => {
+export const open = (load, story) => {
+  show("experiment");
+  begin(async (ask) => {
     const opened = await load(ask);
-    return { experiment: opened.experiment, notice: (run) => provenance(opened, run) };
-  }, []);
+    return { experiment: opened.experiment, story, notice: (run) => provenance(opened, run) };
+  });
+};
+
+/**
+ * Opens a shared link, and leaves it in the URL for a reload.
+ * @param {string} fragment
+ * @param {Promise<unknown>} ready Resolves once the page names its build.
+ */
+export const followExperiment = (fragment, ready) => {
+  reveal("experiment");
+  begin(async (ask) => {
+    await ready;
+    const { opened, ...rest } = await readLink(ask, fragment);
+    return { ...rest, notice: (run) => `${RECEIVED} ${provenance(opened, run)}` };
+  });
+};
+
+/** Runs the experiment that was shown before a reload, if there was one. */
+export const restoreExperiment = () => {
+  /** @type {ExperimentState | null} */
+  const stored = recall("experiment");
+  if (!stored) return;
+  reveal("experiment");
+  begin(async () => stored);
 };

@@ -1,5 +1,6 @@
 /** Embeds the reports that the command line writes as files. */
 import { acceptDrops } from "./files.js";
+import { addLinks } from "./manual.js";
 
 const { by, make } = faultline;
 
@@ -47,6 +48,10 @@ export const stage = (id, title) => {
     const focused = document.activeElement === shown && /** @type {HTMLElement} */ (previous?.document.activeElement);
     acceptDrops(report.document);
     prepare(report, previous);
+    addLinks(report.document.body);
+    // A narrow window scrolls the whole page, so the frame needs the height of its content.
+    const root = report.document.documentElement;
+    new report.ResizeObserver(() => by(id).style.setProperty("--content", `${root.offsetHeight + 1}px`)).observe(root);
     frame.style.visibility = "";
     report.scrollTo(0, previous?.scrollY ?? 0);
     if (focused) {

@@ -1,4 +1,4 @@
-/** The start view: the user's files, the layouts and the bugs. */
+/** The start view: the questions, the user's files, the layouts and the bugs. */
 import { audit } from "./audit.js";
 import { open } from "./experiment.js";
 import { acceptDrops, encode } from "./files.js";
@@ -82,12 +82,15 @@ const card = ({ name, title, summary, sites }) => {
 };
 
 /**
- * Lists the layouts and the bugs.
+ * Lists the questions, the layouts and the bugs.
  * @param {Promise<Catalogue>} catalogue
  */
 export const list = (catalogue) => task.run("Loading the simulator", async () => {
-  const { build, layouts, bugs } = await catalogue;
+  const { build, questions, layouts, bugs } = await catalogue;
   by("build").textContent = build;
+  by("questions").append(...questions.map(({ name, topic, text, story }) => make("li", {},
+    make("button", { type: "button", onclick: () => open((ask) => ask("open", { source: { question: name } }), story) },
+      make("b", { textContent: topic }), make("span", {}, ...rich(text))))));
   by("layouts").append(...layouts.map(card));
   by("bugs").append(...bugs.map(({ name, summary }) => make("li", {},
     make("button", { type: "button", onclick: experiment(name) }, make("b", { textContent: name }), make("span", {}, ...rich(summary))))));

@@ -43,6 +43,7 @@ export const status = (id) => {
       });
     };
     say(`${what}\u2026`);
+    text.classList.remove("result");
     error.textContent = "";
     bar.hidden = cancel.hidden = false;
     let [message, hasSucceeded] = ["", false];
@@ -56,6 +57,7 @@ export const status = (id) => {
     current = null;
     bar.hidden = cancel.hidden = true;
     say(message);
+    text.classList.toggle("result", hasSucceeded);
     return hasSucceeded;
   };
 

@@ -7,24 +7,27 @@ const REACH = 20;
 
 /**
  * @param {ReportWindow} report
+ * @param {[standby: string, primary: string] | null} failover The sites that applications can fail over and back to.
  * @param {(edit: Edit) => void} edit
  */
-export const addTargets = ({ document, timeline, MutationObserver }, edit) => {
+export const addTargets = ({ document, timeline, MutationObserver }, failover, edit) => {
   /**
    * @param {string} title
    * @param {[label: string, action: string, target: Target][]} choices
    */
   const button = (title, choices) => target(title, (anchor) => {
-    // Rounding down keeps the cursor within the new fault.
-    const period = { at: Math.max(Math.floor(timeline.view.at * 10) * 100, 0), duration: DURATION };
+    // Rounding down keeps the cursor within the new fault. A story begins a millisecond before its first fault.
+    const period = { at: Math.max(Math.floor(timeline.view.at * 10 + 0.02) * 100, 0), duration: DURATION };
     menu(anchor, title, period, choices.map(([label, action, target]) => [label, (period) => edit({ type: "add", target, action, period })]));
   });
 
   for (const heading of document.querySelectorAll(".diagram h3")) {
     const site = /** @type {const} */ ({ type: "site", name: heading.textContent });
-    heading.append(button(`Site ${site.name}`, [
-      ["Cut power", "power-loss", site], ["Isolate", "cut", site], ["Slow down", "slow", site],
-    ]));
+    /** @type {[label: string, action: string, target: Target][]} */
+    const choices = [["Cut power", "power-loss", site], ["Isolate", "cut", site], ["Slow down", "slow", site]];
+    if (failover?.[0] === site.name) choices.push(["Fail over to here", "fail-over", site]);
+    if (failover?.[1] === site.name) choices.push(["Fail back to here", "fail-back", site]);
+    heading.append(button(`Site ${site.name}`, choices));
   }
   for (const name of document.querySelectorAll(".diagram li b")) {
     const process = /** @type {const} */ ({ type: "process", name: name.textContent });
@@ -51,8 +54,11 @@ export const addTargets = ({ document, timeline, MutationObserver }, edit) => {
       links.set(title, link);
       const points = [.../** @type {SVGPolylineElement} */ (wire.querySelector("polyline")).points];
       const [start, end] = points.slice(points.length / 2 - 1);
+      // The links between stacked sites are vertical.
+      const [across, down] = start.x === end.x ? [REACH, 0] : [0, REACH];
       Object.assign(link.style, {
-        left: `${Math.min(start.x, end.x)}px`, width: `${Math.abs(end.x - start.x)}px`, top: `${start.y - REACH}px`, height: `${2 * REACH}px`,
+        left: `${Math.min(start.x, end.x) - across}px`, width: `${Math.abs(end.x - start.x) + 2 * across}px`,
+        top: `${Math.min(start.y, end.y) - down}px`, height: `${Math.abs(end.y - start.y) + 2 * down}px`,
       });
     }
   };

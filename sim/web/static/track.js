@@ -12,16 +12,22 @@ const KEY_DELAY = 400;
 /**
  * Gives faults with the same period, such as the hosts of a site, one bar, and overlapping bars different rows.
  * @param {ScheduledFault[]} faults
+ * @param {FaultBand[]} bands The faults that began, in the words of the verdict.
  */
-const barsOf = (faults) => {
+const barsOf = (faults, bands) => {
   /** @type {number[]} */
   const ends = [];
   return [...Map.groupBy(faults, ({ at, duration }) => `${at} ${duration}`).values()].map((same) => {
-    const { at, duration, text } = same[0];
+    const { at, duration, is_move } = same[0];
+    const incident = (/** @type {ScheduledFault} */ { id, text }) => bands.find(({ name }) => name.startsWith(`f${id} `))?.incident ?? text;
+    // A failover begins with a redirect, which needs no words of its own.
+    const texts = [...new Set((is_move ? same.slice(-1) : same).map(incident))];
+    const text = texts.length > 1 ? `${texts[0]} and ${texts.length - 1} more` : texts[0];
     const free = ends.findIndex((end) => end + 1000 < at);
     const row = free < 0 ? ends.length : free;
-    ends[row] = at + (duration ?? Infinity);
-    return { faults: same.map(({ id }) => id), text: same.length > 1 ? `${text} and ${same.length - 1} more` : text, period: { at, duration }, row };
+    // A bar without a duration is as wide as its text.
+    ends[row] = duration ? at + duration : Infinity;
+    return { faults: same.map(({ id }) => id), text, period: { at, duration }, row };
   });
 };
 
@@ -32,7 +38,7 @@ const barsOf = (faults) => {
  */
 export const addTrack = ({ document, timeline }, faults, edit) => {
   const { view, run } = timeline;
-  const bars = barsOf(faults.filter((fault) => !fault.is_step));
+  const bars = barsOf(faults.filter((fault) => !fault.is_step), run.faults);
   const area = make("div", {});
   area.style.height = `${Math.max(0, ...bars.map(({ row }) => row + 1)) * ROW}px`;
   if (bars.length === 0) area.append(make("span", { textContent: "None yet. A fault appears here as a bar to drag or delete." }));
@@ -40,7 +46,7 @@ export const addTrack = ({ document, timeline }, faults, edit) => {
   /** @param {Bar} bar */
   const add = ({ faults, text, period: original, row }) => {
     let period = original;
-    const handle = make("i", { hidden: period.duration === null });
+    const handle = make("i", { hidden: !period.duration });
     const button = make("button", { type: "button", ariaLabel: `Fault: ${text}`, title: `${text}\nDrag or press the arrow keys to move it, and Delete to remove it.` }, text, handle);
     button.dataset.key = text;
     const place = () => {
@@ -48,7 +54,7 @@ export const addTrack = ({ document, timeline }, faults, edit) => {
       const [from, to] = [Math.max(share(period.at / 1000), 0), share((period.at + (period.duration ?? Infinity)) / 1000)];
       // A fault that the run did not reach stays at the right edge.
       const left = period.at / 1000 >= run.to ? `calc(${from}% - 12px)` : `${from}%`;
-      Object.assign(button.style, { left, width: `${to - from}%`, top: `${row * ROW + 1}px`, visibility: to < 0 ? "hidden" : "" });
+      Object.assign(button.style, { left, width: period.duration === 0 ? "auto" : `${to - from}%`, top: `${row * ROW + 1}px`, visibility: to < 0 ? "hidden" : "" });
     };
     /**
      * @param {Period} from

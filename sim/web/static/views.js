@@ -32,10 +32,11 @@ export const show = (name) => {
   reveal(name);
 };
 
-/** Shows the view that the URL names, or else the start. Returns the fragment if it is a shared link. */
+/** Shows the view that the URL names, or else the start. Returns the fragment if it is a shared link or an empty view. */
 export const route = () => {
   const fragment = location.hash.slice(1);
   const name = NAMES.find((one) => one === fragment);
-  reveal(name && !tab(name).hidden ? name : "start");
-  return fragment && !name ? fragment : null;
+  const isReady = name !== undefined && !tab(name).hidden;
+  reveal(isReady ? name : "start");
+  return isReady ? null : fragment;
 };

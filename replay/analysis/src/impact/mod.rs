@@ -30,6 +30,7 @@ mod operations;
 mod reads;
 mod recorder;
 mod retention;
+pub mod rto;
 pub mod served;
 pub mod slow;
 mod stall;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::CauseId;
+use faultline_report::plan::Plan;
 use faultline_report::report::answer::MAX_PASSING_OUTAGE;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::Census;
@@ -15,7 +16,7 @@ use crate::audit::change::{self, ASSIGNMENT, BOOTSTRAP, FACTOR, ZOOKEEPER_CONNEC
 use crate::audit::failure::Kind;
 use crate::audit::layout::{Layout, voters};
 use crate::audit::subject::Subject;
-use crate::audit::{Goal, remedies};
+use crate::audit::{Goal, remedies, servers};
 
 /// Returns the goal that a run's cluster is repaired for. A cluster in one site was not built to survive its loss.
 fn goal(cluster: &Scenario) -> Goal {
@@ -58,6 +59,35 @@ pub(super) fn changes(cause: CauseId, settings: &Settings<'_>) -> Vec<Change> {
 /// Returns the scenario with changes that no setting expresses. `None` if the result is invalid.
 pub(super) fn with_layout(scenario: &Scenario, changes: &[change::Change]) -> Option<Scenario> {
     Some(subject(scenario).with(changes, &goal(scenario)).ok()?.scenario)
+}
+
+/// A kind of server.
+#[derive(Clone, Copy, Debug, serde::Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Server {
+    /// A broker.
+    Broker,
+    /// A ZooKeeper server or a KRaft controller.
+    Voter,
+}
+
+/// Returns a run with one more server in a site, which may be new.
+///
+/// # Errors
+/// The run has several clusters or a migration, or the result is invalid.
+pub fn with_server(plan: &Plan, server: Server, site: &str) -> Result<Plan, String> {
+    let cluster = &*plan.scenario;
+    if !cluster.cluster.has_kafka() || !cluster.others.is_empty() || cluster.cluster.kafka.migrates() {
+        return Err("a server can be added only to a single Kafka cluster without a migration".to_owned());
+    }
+    let change = match server {
+        Server::Broker => servers::broker_in(cluster, site),
+        Server::Voter => servers::voter_in(cluster, site),
+    };
+    let scenario = subject(cluster).with(&[change], &goal(cluster))?.scenario;
+    let mut schedule = plan.schedule.clone();
+    follow_sites(&mut schedule, cluster, &scenario);
+    Ok(Plan { scenario: scenario.into(), seeds: plan.seeds, schedule })
 }
 
 /// Makes each crash of a whole site hit the servers that the site has `after` a change. A schedule lists such a crash

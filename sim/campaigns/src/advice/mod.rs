@@ -28,6 +28,7 @@ use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
+pub use self::cluster::{Server, with_server};
 use self::figure::{Figure, Shift};
 use self::search::search;
 pub use self::setting::mirror_properties;
@@ -51,6 +52,8 @@ struct Fix {
     change: Change,
     /// The scenario before the change.
     scenario: Arc<Scenario>,
+    /// The rerun with the change.
+    changed: Plan,
     /// Number of other seeds with which it helped too.
     other_seeds: u64,
     /// The figures that fell, starting with the one that the fix is for.
@@ -100,9 +103,9 @@ impl Fixes {
         notes
     }
 
-    /// Returns the `--set` arguments of each tested fix that consists of settings.
-    pub fn arguments(&self) -> impl Iterator<Item = Vec<String>> {
-        self.found.iter().filter_map(Fix::arguments)
+    /// Iterates over the tested fixes: the instruction of each, its drawbacks, and the run that has it applied.
+    pub fn applied(&self) -> impl Iterator<Item = (String, BTreeSet<String>, &Plan)> {
+        self.found.iter().map(|fix| (instruction(&fix.change, &fix.scenario), fix.risks(), &fix.changed))
     }
 
     /// Returns a `fix` line for each fix, and the `reruns` line if there was a change to try.

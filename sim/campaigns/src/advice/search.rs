@@ -66,7 +66,7 @@ pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budge
             for trial in &trials {
                 let fix = search.fix(figure, trial);
                 if agrees(&fix) {
-                    match search.confirm(fix, &trial.rerun.plan) {
+                    match search.confirm(fix) {
                         Some(fix) => found.push(fix),
                         None => lucky += 1,
                     }
@@ -222,7 +222,8 @@ impl Search<'_> {
 
     /// Runs a fix with the same faults and other seeds, which place the roles and time the messages differently.
     /// Returns `None` if it does not help there.
-    fn confirm(&mut self, mut fix: Fix, plan: &Plan) -> Option<Fix> {
+    fn confirm(&mut self, mut fix: Fix) -> Option<Fix> {
+        let plan = fix.changed.clone();
         for step in 1..=OTHER_SEEDS {
             let seeds = Seeds::from(plan.seeds.faults.wrapping_add(step));
             let Ok(other) = self.rerun(Plan { seeds, ..plan.clone() }) else { break };
@@ -260,6 +261,7 @@ impl Search<'_> {
             causes: trial.parts.iter().map(|part| part.cause).collect(),
             change: joined(&trial.parts),
             scenario: Arc::clone(&self.plan.scenario),
+            changed: trial.rerun.plan.clone(),
             other_seeds: 0,
             gains: [shift(target)].into_iter().chain(others.clone().filter(is_notable)).collect(),
             costs: others.filter(Shift::is_cost).collect(),

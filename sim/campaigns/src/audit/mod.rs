@@ -24,7 +24,7 @@ mod roles;
 mod runbook;
 pub mod sample;
 pub mod search;
-mod servers;
+pub(crate) mod servers;
 pub mod subject;
 pub mod tools;
 mod topics;

@@ -106,10 +106,10 @@ fn balance_voters(cluster: &Scenario, by_site: bool) -> Option<Vec<Change>> {
     }
     let count = |site: &&str| voters.iter().filter(|(_, host)| topology.site_name_of(*host) == *site).count();
     let mut counts: Vec<usize> = sites.iter().map(count).collect();
-    let (prefix, mut id) = match cluster.is_kraft() {
-        true => ("controller", next_node_id(cluster)),
-        false => ("zk", voters.iter().map(|(id, _)| id + 1).max()?),
-    };
+    if voters.is_empty() {
+        return None;
+    }
+    let (prefix, mut id) = next_voter(cluster);
     let brokers = cluster.cluster.kafka.initial_brokers().map(|broker| broker.host);
     let mut plain_brokers: Vec<HostId> = brokers.filter(|host| deployment.on_host(*host).count() == 1).collect();
     let mut changes = Vec::new();
@@ -156,9 +156,27 @@ fn balance_voters(cluster: &Scenario, by_site: bool) -> Option<Vec<Change>> {
 /// Proposes a new broker for the site with the fewest.
 pub(super) fn new_broker(cluster: &Scenario) -> Option<Change> {
     let (site, _) = Layout::of(cluster).sites.into_iter().min_by_key(|(_, count)| *count)?;
+    Some(broker_in(cluster, cluster.topology.site_name(site)))
+}
+
+/// Returns the change that adds a broker to a site.
+pub(crate) fn broker_in(cluster: &Scenario, site: &str) -> Change {
     let id = next_node_id(cluster);
-    let site = cluster.topology.site_name(site).to_owned();
-    Some(Change::AddBroker { id, host: format!("kafka{id}.{site}"), site })
+    Change::AddBroker { id, host: format!("kafka{id}.{site}"), site: site.to_owned() }
+}
+
+/// Returns the change that adds a voter to a site.
+pub(crate) fn voter_in(cluster: &Scenario, site: &str) -> Change {
+    let (prefix, id) = next_voter(cluster);
+    Change::AddVoter { id, host: format!("{prefix}{id}.{site}"), site: site.to_owned() }
+}
+
+/// Returns the start of a new voter's host name, and its id.
+fn next_voter(cluster: &Scenario) -> (&'static str, i32) {
+    match cluster.is_kraft() {
+        true => ("controller", next_node_id(cluster)),
+        false => ("zk", voters(cluster).iter().map(|(id, _)| id + 1).max().unwrap_or(1)),
+    }
 }
 
 /// Makes each site a rack.

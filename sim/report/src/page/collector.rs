@@ -1,5 +1,8 @@
 //! Observes a run and builds its page.
 
+use std::sync::Arc;
+
+use faultline_analysis::impact::WriteStall;
 use faultline_analysis::impact::consumption::Consumption;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::names::Names;
@@ -29,6 +32,7 @@ use super::partitions::Partitions;
 use super::series::Series;
 use super::service::Service;
 use super::transactions;
+use crate::plan::Plan;
 use crate::report::outcome::{Reporter, RunReport};
 use crate::report::verdict;
 use crate::result::RunResult;
@@ -45,7 +49,8 @@ struct Part {
 /// Observer that collects the data of a [`Page`].
 #[derive(Clone, Debug)]
 pub struct Collector {
-    title: String,
+    /// The run. Its schedule is empty unless [`Self::with_schedule`] has supplied it.
+    plan: Plan,
     names: Names,
     start: Instant,
     /// End of the current second.
@@ -80,7 +85,7 @@ impl Collector {
             }
         };
         Self {
-            title: format!("{}, seed {seeds}", scenario.name),
+            plan: Plan { scenario: Arc::new(scenario.clone()), seeds, schedule: Schedule::default() },
             names: Names::new(deployment.processes.iter().map(|process| process.name.clone())),
             start,
             tick: Instant::ZERO + Span::from_secs(1),
@@ -102,6 +107,7 @@ impl Collector {
     #[must_use]
     pub fn with_schedule(mut self, schedule: &Schedule) -> Self {
         self.faults.set_schedule(schedule);
+        self.plan.schedule = schedule.clone();
         Self { reporter: self.reporter.with_schedule(schedule), ..self }
     }
 
@@ -116,7 +122,7 @@ impl Collector {
         }
     }
 
-    /// Returns the page. It still lacks the commands, and also the causal chain and messages that
+    /// Returns the page. It still lacks the commands, and also the stories, causal chain and messages that
     /// [`super::add_details`] adds.
     pub fn finish(self, finished: &Finished) -> Page {
         self.page(finished, |_, _| {})
@@ -130,11 +136,15 @@ impl Collector {
         rerun(&mut result, &timeline);
         let to = seconds(end, start);
         let violated = violations(&finished.judgement, &result.topics, start);
+        let deployment = self.plan.scenario.deployment();
         let mut partitions = Vec::new();
         let mut plots = finished.judgement.guests.as_ref().map_or_else(Vec::new, |it| guests::plots(it, start));
         for (cluster, part) in (0..).map(ClusterId).zip(self.parts.into_all()).filter(|_| !self.has_only_guests) {
             let of = if part.name.is_empty() { String::new() } else { format!(" of {}", part.name) };
-            let lanes = part.partitions.finish(end, |process| self.names.process(process));
+            let is_own =
+                |stall: &&WriteStall| deployment.process(stall.producer).is_some_and(|it| it.cluster == cluster);
+            let stalls = result.impact.write_stalls.iter().filter(is_own);
+            let lanes = part.partitions.finish(end, stalls, |process| self.names.process(process));
             partitions.extend(lanes.into_iter().map(|mut lane| {
                 lane.name.push_str(&of);
                 lane
@@ -156,16 +166,17 @@ impl Collector {
         self.service.mark(&mut lanes, &result.impact, start, end);
         self.failures.mark(&mut lanes, start, end);
         let line = |line: Line| TimelineRow { at: seconds(line.at, start), topic: line.topic, text: line.text };
+        let header = Header::new(&self.plan, finished, &result, &timeline, &violated);
         Page {
-            title: self.title,
+            title: format!("{}, seed {}", self.plan.scenario.name, self.plan.seeds),
             verdict: verdict::text(&result, &finished.judgement, false),
-            header: Some(Header::new(&result, &finished.judgement, &violated, start)),
+            faults: self.faults.finish(end, &header.outline.incidents),
+            header: Some(header),
             clean: finished.judgement.is_clean(),
             from: seconds(Instant::ZERO, start),
             quiet: seconds(finished.quiet_since, start),
             to,
             broken: violated,
-            faults: self.faults.finish(end),
             steps: result.impact.steps.iter().map(|step| faults::step(step, start)).collect(),
             links: self.links,
             lanes,

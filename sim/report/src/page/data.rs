@@ -68,6 +68,8 @@ pub struct FaultBand {
     pub name: String,
     /// Full description.
     pub text: String,
+    /// Its effect in the verdict's words, which faults of one incident share: `london lost power`.
+    pub(super) incident: String,
     /// Start.
     pub from: f64,
     /// End; the end of the run if the fault was still active then.
@@ -174,6 +176,15 @@ pub struct PartitionLane {
     pub replicas: u16,
     /// Leader and ISR over time.
     pub leaders: Vec<LeaderInterval>,
+    /// The periods in which some producer could not write to it, without overlaps.
+    pub(super) stalls: Vec<Period>,
+}
+
+/// Start and end of a period.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub(super) struct Period {
+    pub(super) from: f64,
+    pub(super) to: f64,
 }
 
 /// Interval with one leader and one ISR.

@@ -13,6 +13,7 @@ use faultline_types::observation::{FaultScope, Observation, Observed};
 use faultline_types::time::Instant;
 
 use super::data::{FaultBand, LinkEffect, NetworkFault, SiteLink, StepBand, millis, seconds};
+use crate::report::incidents::Incident;
 
 /// Collects the fault bands.
 #[derive(Clone, Debug)]
@@ -44,6 +45,7 @@ impl Faults {
                 let band = FaultBand {
                     name: format!("{fault} {name}"),
                     text: text.to_string(),
+                    incident: text.to_string(),
                     from: at,
                     to: at,
                     open: !self.instantaneous.contains(fault),
@@ -73,7 +75,12 @@ impl Faults {
     }
 
     /// Returns the bands. A fault that never ended lasts until `end`.
-    pub(super) fn finish(self, end: Instant) -> Vec<FaultBand> {
+    pub(super) fn finish(mut self, end: Instant, incidents: &[Incident]) -> Vec<FaultBand> {
+        for incident in incidents {
+            for id in &incident.ids {
+                self.bands.entry(*id).and_modify(|band| band.incident.clone_from(&incident.clause));
+            }
+        }
         let end = seconds(end, self.start);
         self.bands.into_values().map(|band| if band.open { FaultBand { to: end, ..band } } else { band }).collect()
     }

@@ -1,14 +1,23 @@
 //! Verdict at the top of the page: a rendering of the run's [`RunResult`].
 
+use std::sync::Arc;
+
 use faultline_analysis::impact::Cause;
-use faultline_analysis::verdict::checker::CheckResults;
-use faultline_types::time::Instant;
+use faultline_analysis::timeline::builder::Line;
+use faultline_run::run::Finished;
+use faultline_types::time::Span;
 use serde::Serialize;
 
 use super::data::{ViolationMarker, seconds};
+use super::scenes::Scene;
+use crate::plan::Plan;
 use crate::report::answer::Status;
+use crate::report::marks::Mark;
+use crate::report::scorecard::Scorecard;
+use crate::report::summary::Summary;
 use crate::report::{applications, verdict};
 use crate::result::{Finding, RunResult};
+use crate::story::Outline;
 
 /// Verdict of a run, with its effects and causes.
 #[derive(Clone, Debug, Serialize)]
@@ -19,6 +28,47 @@ pub struct Header {
     pub headline: String,
     /// Labelled groups of statements; none is empty.
     pub rows: Vec<Row>,
+    /// The main cause, in paragraphs.
+    why: Vec<String>,
+    /// The consequence for the cluster's users, which gives the page its colour.
+    harm: Harm,
+    /// The stories. `Page` is a released type, so they are here.
+    pub(super) scenes: Vec<Scene>,
+    /// The input from which [`add_details`](super::add_details) makes the stories.
+    #[serde(skip)]
+    pub(super) outline: Arc<Outline>,
+}
+
+/// The worst consequence of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum Harm {
+    Unaffected,
+    /// Clients stalled or got errors.
+    Interrupted,
+    /// A check failed, and nothing graver happened.
+    Failed,
+    /// The cluster did not recover.
+    Down,
+    DataLost,
+}
+
+impl Harm {
+    fn of(result: &RunResult) -> Self {
+        let Scorecard { metrics, more } = result.scorecard();
+        let outage = metrics.write_outage_ns.max(result.impact.read_outage());
+        if more.marks.has(Mark::DataLoss) {
+            Self::DataLost
+        } else if more.marks.has(Mark::NoRecovery) {
+            Self::Down
+        } else if result.status() == Status::Fail {
+            Self::Failed
+        } else if outage > Span::ZERO || result.status() == Status::Degraded {
+            Self::Interrupted
+        } else {
+            Self::Unaffected
+        }
+    }
 }
 
 /// Statements under one label.
@@ -44,13 +94,16 @@ pub struct Item {
 }
 
 impl Header {
-    /// Builds the header. `violations` are in order of time, and `start` is the end of the warm-up.
+    /// Builds the header. `violations` are in order of time.
     pub(super) fn new(
+        plan: &Plan,
+        finished: &Finished,
         result: &RunResult,
-        results: &CheckResults,
+        timeline: &[Line],
         violations: &[ViolationMarker],
-        start: Instant,
     ) -> Self {
+        let (start, results) = (finished.start, &finished.judgement);
+        let summary = Summary::new(plan, finished, timeline);
         let plain = |text: String| Item { text, ..Item::default() };
         let effect = |effect: &Finding| Item { status: Some(effect.status), ..plain(effect.text.clone()) };
         let cause = |cause: &Cause| Item { at: Some(seconds(cause.at, start)), ..plain(cause.text.clone()) };
@@ -60,7 +113,7 @@ impl Header {
         let clients = applications::entries(&result.impact, true).into_iter().map(|lines| plain(lines.join("; ")));
         let rows = [
             row("Invariant", violations.iter().take(1).map(invariant).collect()),
-            row("Impact", result.findings().iter().skip(1).map(effect).collect()),
+            row("Impact", result.findings().iter().map(effect).collect()),
             row("Cause", result.causes.iter().map(cause).collect()),
             row("Fix", verdict::fixes(result, false).into_iter().map(plain).collect()),
             row("Reruns", result.rerun_notes.iter().cloned().map(plain).collect()),
@@ -73,7 +126,11 @@ impl Header {
         ];
         Self {
             status: result.status(),
-            headline: result.headline().to_owned(),
+            headline: summary.consequence(result),
+            why: summary.reasons(result),
+            harm: Harm::of(result),
+            scenes: Vec::new(),
+            outline: Arc::new(Outline::new(plan, finished, result, timeline)),
             rows: rows.into_iter().filter(|row| !row.items.is_empty()).collect(),
         }
     }

@@ -8,7 +8,7 @@ use faultline_analysis::timeline::many;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::guest::Report;
-use faultline_types::id::{BrokerId, ClusterId, ProcessId};
+use faultline_types::id::{BrokerId, ClusterId, ProcessId, SessionId};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::metrics::Metric;
 use faultline_types::kafka::migration::{DriverError, DriverState, MigrationEvent, NodeMode};
@@ -64,7 +64,9 @@ struct Member {
     /// Controller epoch, while it is the active controller.
     controls: Option<i32>,
     role: Option<(ZkRole, u32)>,
-    quorum_role: Option<QuorumRole>,
+    quorum_role: Option<(QuorumRole, i32)>,
+    /// Its ZooKeeper session, and whether it is disconnected from it.
+    zookeeper: Option<(SessionId, bool)>,
     /// Its part in a migration, such as `dual write`; empty outside one.
     phase: &'static str,
     /// Number of MirrorMaker tasks, and whether further tasks are withheld.
@@ -96,7 +98,7 @@ impl Member {
         }
         match (self.lane.kind, self.role, self.tasks) {
             ("zookeeper", Some((ZkRole::Leading, epoch)), _) => ("leading", format!("epoch {epoch}")),
-            ("zookeeper", Some((ZkRole::Following, _)), _) => ("following", String::new()),
+            ("zookeeper", Some((ZkRole::Following, epoch)), _) => ("following", format!("epoch {epoch}")),
             ("zookeeper", ..) => ("looking", String::new()),
             ("mirror", _, Some((0, true))) => {
                 ("waiting", "tasks withheld by scheduled.rebalance.max.delay.ms".to_owned())
@@ -106,8 +108,8 @@ impl Member {
             _ => match (self.controls, self.quorum_role) {
                 (Some(epoch), _) if self.phase.is_empty() => ("controller", format!("epoch {epoch}")),
                 (Some(epoch), _) => ("controller", format!("epoch {epoch}, {}", self.phase)),
-                (None, Some(QuorumRole::Follower)) => ("following", String::new()),
-                (None, Some(QuorumRole::Leader)) => ("leading", "not yet the active controller".to_owned()),
+                (None, Some((QuorumRole::Follower, epoch))) => ("following", format!("epoch {epoch}")),
+                (None, Some((QuorumRole::Leader, _))) => ("leading", "not yet the active controller".to_owned()),
                 (None, Some(_)) => ("looking", String::new()),
                 (None, None) => ("up", self.phase.to_owned()),
             },
@@ -188,6 +190,7 @@ impl Processes {
                 controls: None,
                 role: None,
                 quorum_role: None,
+                zookeeper: None,
                 phase: "",
                 tasks: None,
                 claims: BTreeMap::new(),
@@ -239,11 +242,19 @@ impl Processes {
                 member.controls = active.then(|| self.newest_epoch.get(&who).copied().unwrap_or_default());
             }
             Observation::ZkRole { role, epoch, .. } => member.role = Some((*role, *epoch)),
-            Observation::QuorumRole { role, .. } if member.lane.kind == "controller" => {
-                member.quorum_role = Some(*role);
+            Observation::QuorumRole { role, epoch, .. } if member.lane.kind == "controller" => {
+                member.quorum_role = Some((*role, *epoch));
             }
             Observation::Metric { metric: Metric::LeaderCount, value, .. } => return member.count_leaders(at, *value),
-            Observation::ZkClient { state, .. } => {
+            Observation::ZkSessionExpiring { session, .. } => {
+                let is_unaware = |it: &&mut Member| it.cluster == cluster && it.zookeeper == Some((*session, true));
+                for owner in self.members.iter_mut().filter(is_unaware).filter(|owner| owner.is_up) {
+                    owner.session.set(at, "disconnected", "unaware of its session's expiry".to_owned());
+                }
+                return;
+            }
+            Observation::ZkClient { state, session } => {
+                member.zookeeper = Some((*session, *state == ZkClientState::Disconnected));
                 let word = match state {
                     ZkClientState::Connected => "connected",
                     ZkClientState::Disconnected => "disconnected",

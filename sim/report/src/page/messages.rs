@@ -34,20 +34,19 @@ pub struct Messages {
     pub sent: Vec<(f64, Option<f64>, u16, u16, u32)>,
 }
 
-/// Records the messages around `moments`, which `run` must not have reached yet.
-pub(super) fn messages(mut run: Run, moments: &[Instant]) -> Messages {
+/// Records the messages around `moments`, which `run` must not have reached yet. `observe` gets its observations.
+pub(super) fn messages(run: &mut Run, moments: &[Instant], mut observe: &mut dyn FnMut(&Observed)) -> Messages {
     let start = run.start();
     let windows = windows(moments);
     let max_per_window = MAX_MESSAGES / windows.len().max(1);
     let mut mail = MessageLog { start, names: BTreeMap::new(), under_way: InFlight::default(), sent: Vec::new() };
-    let mut ignore = |_: &Observed| {};
     for (from, to) in windows {
-        run.advance_to(from, &mut ignore, &mut |_| ControlFlow::Continue(()));
+        run.advance_to(from, &mut observe, &mut |_| ControlFlow::Continue(()));
         run.simulation_mut().start_trace();
         let full = mail.sent.len() + max_per_window;
-        while mail.sent.len() < full && run.step_until(to, &mut ignore, &mut |_| ControlFlow::Continue(())) {
+        while mail.sent.len() < full && run.step_until(to, &mut observe, &mut |_| ControlFlow::Continue(())) {
             for noted in run.simulation_mut().take_trace() {
-                mail.take(&noted, &run);
+                mail.take(&noted, run);
             }
         }
         run.simulation_mut().end_trace();

@@ -19,6 +19,7 @@ mod messages;
 mod mirrors;
 mod openmetrics;
 mod partitions;
+mod scenes;
 mod series;
 mod service;
 pub mod sheet;
@@ -31,25 +32,39 @@ pub use header::{Item, Row};
 pub use messages::Messages;
 
 use std::ops::ControlFlow;
+use std::sync::Arc;
 
+use faultline_engine::kernel::Observer as _;
 use faultline_run::run::Run;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
 use crate::plan::Plan;
+use crate::story::History;
 use crate::travel::cause;
 use data::seconds;
 
-/// Adds the causal chain of the first violation, if any, and the messages around it and around each fault. `run` is a
-/// fresh copy of the same run.
-pub fn add_details(page: Page, plan: &Plan, mut run: Run) -> Page {
+/// Adds the stories, the causal chain of the first violation, if any, and the messages around it and around each fault.
+/// `run` is a fresh copy of the same run.
+pub fn add_details(mut page: Page, plan: &Plan, mut run: Run) -> Page {
+    let outline = page.header.as_ref().map(|header| Arc::clone(&header.outline));
+    let mut history = outline.as_ref().map(|outline| History::new(outline, &plan.scenario));
+    let mut observe = |seen: &Observed| history.iter_mut().for_each(|history| history.observe(seen));
+    let start = run.start();
+
     // The causal chain and the messages each need a pass over the run. Run their common prefix, up to the first event
     // of interest, only once.
-    let begin = moments(plan, &page).into_iter().min().unwrap_or(run.start());
+    let begin = moments(plan, &page).into_iter().min().unwrap_or(start);
     let before = Instant::ZERO + (begin - Instant::ZERO).saturating_sub(messages::AROUND.0);
-    run.advance_to(before, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-    let page = Page { causes: causes(&page, &run, begin), ..page };
-    Page { messages: messages::messages(run, &moments(plan, &page)), ..page }
+    run.advance_to(before, &mut observe, &mut |_| ControlFlow::Continue(()));
+    page.causes = causes(&page, &run, begin);
+    page.messages = messages::messages(&mut run, &moments(plan, &page), &mut observe);
+    run.finish(&mut observe, &mut |_| ControlFlow::Continue(()));
+
+    if let Some((header, history)) = page.header.as_mut().zip(history) {
+        header.scenes = scenes::of(&history, &plan.scenario, start, page.to);
+    }
+    page
 }
 
 /// Returns the causal chain of a failing run's first violation, from `begin` on.
@@ -92,11 +107,14 @@ pub fn html(page: &Page) -> String {
     let parts = [
         ("{{uplot.css}}", include_str!("vendor/uPlot.min.css")),
         ("{{uplot.js}}", include_str!("vendor/uPlot.iife.min.js")),
-        ("{{run.css}}", include_str!("run.css")),
+        ("{{run.css}}", concat!(include_str!("run.css"), include_str!("scene.css"))),
         ("{{states.js}}", include_str!("states.js")),
         ("{{verdict.js}}", include_str!("verdict.js")),
         ("{{network.js}}", include_str!("network.js")),
         ("{{topology.js}}", include_str!("topology.js")),
+        ("{{replicas.js}}", include_str!("replicas.js")),
+        ("{{controllers.js}}", include_str!("controllers.js")),
+        ("{{steps.js}}", include_str!("steps.js")),
         ("{{charts.js}}", include_str!("charts.js")),
         ("{{paint.js}}", include_str!("paint.js")),
         ("{{page.js}}", include_str!("page.js")),

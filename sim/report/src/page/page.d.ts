@@ -27,6 +27,7 @@ interface NetworkFault {
 interface FaultBand extends Interval {
   name: string;
   text: string;
+  incident: string;
   open: boolean;
   lanes: number[];
   network: NetworkFault | null;
@@ -54,7 +55,49 @@ interface VerdictItem { text: string; status: Status | null; at: number | null }
 interface Verdict {
   status: Status;
   headline: string;
+  why: string[];
+  harm: "unaffected" | "interrupted" | "failed" | "down" | "data-lost";
   rows: { label: string; collapsed: boolean; items: VerdictItem[] }[];
+  scenes: Scene[];
+}
+
+/** The changes of a value, in order of time. */
+type Changes<T> = [since: number, value: T][];
+
+/** Mirrors `scenes.rs`. */
+interface Scene {
+  id: string;
+  title: string;
+  steps: { at: number; text: string; lanes: number[] }[];
+  partitions: PartitionScene[];
+  panels: StateTable[];
+  servers: number[];
+  has_dynamic_quorum: boolean;
+}
+interface PartitionScene {
+  name: string;
+  epochs: number[];
+  replicas: {
+    lane: number;
+    offsets: Changes<[leo: number, hw: number]>;
+    standing: Changes<{ leads: number | null; is_in_sync: boolean; parts: [start: number, branch: number][] } | null>;
+  }[];
+  exposures: Changes<{ branch: number; offsets: [first: number, end: number]; records: number; is_lost: boolean }[]>;
+  mirrored: Changes<number>;
+  min_isr: Changes<number>;
+  resolution_ms: number;
+}
+interface StateTable { title: string; rows: [name: string, lane: number | null, states: Changes<string>][] }
+
+/** A panel that shows the state at the cursor, and highlights the `marked` lanes. */
+interface Drawing { element: HTMLElement; draw(at: number, marked: number[], network: Network): void }
+
+interface Stories {
+  /** Shows the first step of a story, or else of the first story. */
+  open(id?: string): void;
+  /** Returns the lanes that the step at the cursor marks. */
+  draw(at: number): number[];
+  current(): string;
 }
 
 interface Run extends Interval {
@@ -97,6 +140,7 @@ interface Timeline extends Omit<Controls, "tickStep"> {
   run: Run;
   view: View;
   goTo(at: number): void;
+  stories: Stories | null;
   onDraw(draw: () => void): void;
   /** Removes the rows of faults, for a page that draws its own. */
   hideFaults(): void;
@@ -130,7 +174,9 @@ declare const faultline: {
     moment(at: number): string;
     first<T>(list: T[], holds: (item: T) => boolean): number;
     find<T extends Interval>(intervals: T[], at: number): T | null;
+    valueAt<T>(changes: Changes<T>, at: number): T | undefined;
     union(intervals: Interval[]): Interval[];
+    serverName(lane: Lane): string;
     isActive(fault: FaultBand, at: number): boolean;
     colourOf(stretch: Stretch): string | null;
     describe(stretch: Stretch): string;
@@ -138,7 +184,11 @@ declare const faultline: {
   };
   verdict(title: string, verdict: Verdict, goTo: (at: number) => void): void;
   network(lanes: Lane[], faults: NetworkFault[]): Network;
-  topology(run: Run): { draw(at: number): void; layout(): void };
+  topology(run: Run): { draw(at: number, marked: number[]): Network; layout(): void };
+  steps(scenes: Scene[], controls: { moveCursor(at: number): void; onScene(scene: Scene): void }): Stories;
+  replicas(run: Run, partition: PartitionScene): Drawing;
+  controllers(run: Run, scene: Scene): Drawing;
+  table(run: Run, table: StateTable): Drawing;
   charts(run: Run, turns: { at: number }[], controls: Controls): {
     draw(view: View): void;
     resize(left: number, width: number): void;

@@ -11,7 +11,7 @@
 
   // ---- View
 
-  /** Returns the time that the page opens at: the violation, or else the middle of the longest disruption. */
+  /** Returns the time that a page without a story opens at: the violation, or else the middle of the longest disruption. */
   const opening = () => {
     // Just before the violation, since a run that stops there has no state after it.
     if (turns.length > 0) return Math.max(turns[0].at - 0.001, run.from);
@@ -63,7 +63,8 @@
     const same = run.faults.filter((other) => other.from === fault.from && other.to === fault.to);
     if (same[0] !== fault) continue;
     const more = same.length > 1 ? ` and ${same.length - 1} more` : "";
-    const bar = { from: fault.from, to: fault.to, labels: [`${fault.text}${more}`, `${fault.name}${more}`], colour: "fault" };
+    const isOneIncident = same.every((other) => other.incident === fault.incident);
+    const bar = { from: fault.from, to: fault.to, labels: [isOneIncident ? fault.incident : `${fault.incident}${more}`, `${fault.name}${more}`], colour: "fault" };
     const row = faultRows.find(({ faults }) => faults.at(-1).to < bar.from);
     if (row) row.faults.push(bar); else faultRows.push({ faults: [bar] });
   }
@@ -158,7 +159,7 @@
       if (led) parts.push(`${led.leader || "no leader"}, epoch ${led.epoch}, ISR ${led.isr.join(", ")} (${span(led)})`);
     }
     const faults = run.faults.filter((fault) => states.isActive(fault, view.at));
-    parts.push(...faults.map((fault) => `${fault.name}: ${fault.text}`));
+    parts.push(...new Set(faults.map((fault) => fault.incident)));
     parts.push(...steps.filter((one) => one.from <= view.at && view.at < one.to).map(({ labels }) => `step: ${labels[0]}`));
     by("here").textContent = parts.join(" \u00b7 ");
   };
@@ -214,17 +215,37 @@
   };
   const topology = faultline.topology(run);
   const charts = faultline.charts(run, turns, { look, moveCursor, tickStep: step });
+  let drawings = [];
+  const onScene = (scene) => {
+    const logs = scene.partitions.map((partition) => faultline.replicas(run, partition));
+    const tables = scene.panels.map((table) => faultline.table(run, table));
+    if (scene.servers.length > 0) tables.push(faultline.controllers(run, scene));
+    drawings = [...logs, ...tables];
+    for (const { element } of drawings) {
+      const longest = Math.max(7, ...[...element.querySelectorAll("tbody th")].map((name) => name.firstChild.length));
+      element.style.setProperty("--name", `${Math.min(longest, 22) * 7.6 + 16}px`);
+    }
+    const key = make("p", { className: "key", textContent: "Colours are leader epochs (e0, e1). The bar \u2503 is a replica's high watermark (HW)." });
+    const columns = [make("div", { className: "logs" }, ...logs.map(({ element }) => element), ...(logs.length > 0 ? [key] : [])), make("div", {}, ...tables.map(({ element }) => element))];
+    by("panels").replaceChildren(...(scene.id === "split-brain" ? columns.reverse() : columns));
+    by("scene").hidden = drawings.length === 0 && scene.steps.length === 0;
+    redraw();
+  };
+  const stories = run.header?.scenes.length > 0 ? faultline.steps(run.header.scenes, { moveCursor, onScene }) : null;
+  stories?.open();
   const slider = by("cursor");
   slider.oninput = () => moveCursor(Number(slider.value));
   listeners.push(() => {
     Object.assign(slider, { min: view.from, max: view.to, value: view.at, ariaValueText: `${moment(view.at)} s` });
-    topology.draw(view.at);
+    const marked = stories?.draw(view.at) ?? [];
+    const network = topology.draw(view.at, marked);
+    drawings.forEach(({ draw }) => draw(view.at, marked, network));
     charts.draw(view);
   });
 
   // For a page that embeds the report.
   window.timeline = {
-    run, view, moveCursor, goTo, look,
+    run, view, moveCursor, goTo, look, stories,
     onDraw: (draw) => { listeners.push(draw); redraw(); },
     hideFaults: () => { faultRows.length = 0; choose(); },
   };

@@ -12,8 +12,6 @@ faultline.painter = (run, turns, canvas, ROW) => {
   /** Width in pixels of the columns that narrower intervals are merged into. */
   const GRAIN = 3;
   const { names: said, sent } = run.messages;
-  const leaders = [...new Set(run.partitions.flatMap((one) => one.leaders.map((led) => led.leader)))].filter(Boolean).sort();
-  const shades = new Map(leaders.map((leader, index) => [leader, `hsl(${(index * 137) % 360} 45% 48%)`]));
   /** Intervals in which each lane is affected by some fault. */
   const affected = run.lanes.map((_, lane) => states.union(run.faults.filter((fault) => fault.lanes.includes(lane))));
 
@@ -120,11 +118,11 @@ faultline.painter = (run, turns, canvas, ROW) => {
       bars(lane.states, y + 2, 13, fill, isGrave, (one) => (one.state === "following" ? "" : states.describe(one)));
       bars(lane.session, y + 14, 4, fill, isGrave);
     };
-    const drawPartition = ({ leaders: led }, y) => {
-      const isUnder = (one) => one.isr.length < one.replicas;
-      bars(led, y + 2, 14, (one) => (one.leader ? shades.get(one.leader) : colour("down")), (one) => !one.leader,
-        (one) => `${one.leader || "no leader"}, ISR ${one.isr.join(" ")}`);
-      bars(led, y + 14, 3, (one) => (isUnder(one) ? colour("unavailable") : null), isUnder);
+    /** A partition has the colours of the legend: a stall of its writes is drawn over the state of its ISR. */
+    const drawPartition = ({ leaders: led, stalls }, y) => {
+      const shade = (one) => colour(!one.leader ? "unavailable" : one.isr.length < one.replicas ? "partial" : "up");
+      bars(led, y + 2, 14, shade, (one) => !one.leader, (one) => `${one.leader || "no leader"}, ISR ${one.isr.join(" ")}`);
+      bars(stalls, y + 2, 14, () => colour("unavailable"), () => true, () => "writes stall");
     };
 
     /** Draws a row of faults or steps. A label that does not fit into its bar goes beside it, if there is room. */

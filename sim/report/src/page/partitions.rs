@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use faultline_analysis::impact::WriteStall;
 use faultline_analysis::timeline::metadata::{Change, Metadata};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
@@ -10,7 +11,7 @@ use faultline_types::kafka::start::Preset;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
-use super::data::{LeaderInterval, PartitionLane, seconds};
+use super::data::{LeaderInterval, PartitionLane, Period, seconds};
 
 /// Current and past leaders of a partition.
 #[derive(Clone, Debug, Default)]
@@ -128,13 +129,29 @@ impl Partitions {
         existing.filter(|(_, known)| known.leader.is_none() || known.isr.len() < known.replicas).count() as u64
     }
 
-    pub(super) fn finish(self, end: Instant, name: impl Fn(ProcessId) -> String) -> Vec<PartitionLane> {
+    /// Returns the lanes. `stalls` are those of the cluster's producers, by start time.
+    pub(super) fn finish<'a>(
+        self,
+        end: Instant,
+        stalls: impl Iterator<Item = &'a WriteStall>,
+        name: impl Fn(ProcessId) -> String,
+    ) -> Vec<PartitionLane> {
         let start = self.start;
+        let mut stalled: BTreeMap<TopicPartition, Vec<Period>> = BTreeMap::new();
+        for stall in stalls {
+            let (from, to) = (seconds(stall.from, start), seconds(stall.until, start));
+            let periods = stalled.entry(stall.partition).or_default();
+            match periods.last_mut() {
+                Some(last) if from <= last.to => last.to = last.to.max(to),
+                _ => periods.push(Period { from, to }),
+            }
+        }
         let lane = |(partition, mut known): (TopicPartition, Partition)| {
             known.end(end, start, &name);
             let most = known.past.iter().map(|interval| interval.replicas).fold(known.replicas, usize::max);
             let replicas = u16::try_from(most).unwrap_or(u16::MAX);
-            PartitionLane { name: self.topics.partition(partition), replicas, leaders: known.past }
+            let stalls = stalled.remove(&partition).unwrap_or_default();
+            PartitionLane { name: self.topics.partition(partition), replicas, leaders: known.past, stalls }
         };
         self.all.into_iter().map(lane).collect()
     }

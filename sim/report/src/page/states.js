@@ -19,7 +19,7 @@ faultline.states = (() => {
     unavailable: { colour: "unavailable", label: "" },
     paused: { colour: "paused", label: "paused" },
     down: { colour: "down", label: "down" },
-    disconnected: { colour: "disconnected", label: "ZooKeeper disconnected" },
+    disconnected: { colour: "disconnected", label: "disconnected" },
     expired: { colour: "expired", label: "session expired" },
     fenced: { colour: "expired", label: "fenced" },
   };
@@ -58,6 +58,8 @@ faultline.states = (() => {
       return found && found.from <= at && at <= found.to ? found : null;
     },
 
+    valueAt: (changes, at) => changes[first(changes, ([since]) => since > at) - 1]?.[1],
+
     union(intervals) {
       /** @type {Interval[]} */
       const merged = [];
@@ -67,6 +69,9 @@ faultline.states = (() => {
       }
       return merged;
     },
+
+    // The heading of a table of one cluster's servers names the cluster.
+    serverName: (lane) => (["broker", "controller", "zookeeper"].includes(lane.kind) ? lane.name.replace(/^.*\./, "") : lane.name),
 
     isActive: (fault, at) => fault.from <= at && (at < fault.to || fault.open),
 

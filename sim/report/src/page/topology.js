@@ -9,7 +9,7 @@ faultline.topology = (run) => {
   /** With more sites than this, only links between neighbouring cards are drawn. */
   const MOST_SITES = 6;
   /** With more disturbed pairs of hosts than this, lines between them would hide the tiles. */
-  const MOST_HOST_LINES = 12;
+  const MOST_HOST_LINES = 3;
   /** Pixels between the two directions of a link, and between links that pass below the cards. */
   const [LANE, LEVEL] = [10, 40];
   const TIERS = [["zookeeper", "controller"], ["broker"], ["guest"], ["mirror", "producer", "consumer", "client"]];
@@ -38,7 +38,7 @@ faultline.topology = (run) => {
     .sort((one, other) => one.b - one.a - (other.b - other.a));
   const detours = pairs.filter(({ a, b }) => b > a + 1);
   detours.forEach((pair, index) => { pair.level = index + 1; });
-  diagram.style.paddingBottom = `${detours.length * LEVEL + (detours.length > 0 ? 8 : 0)}px`;
+  diagram.style.setProperty("--detours", `${detours.length * LEVEL + (detours.length > 0 ? 8 : 0)}px`);
 
   let network = faultline.network(lanes, []);
   /** @type {NetworkFault[]} */
@@ -93,7 +93,10 @@ faultline.topology = (run) => {
 
   /** @param {{a: number, b: number, level: number}} pair */
   const drawSiteLink = ({ a, b, level }) => {
-    const [left, right] = [boxOf(cards[a]), boxOf(cards[b])];
+    // A narrow window stacks the cards. Their links are computed in the same way, with x and y swapped.
+    const isStacked = getComputedStyle(diagram).flexDirection === "column";
+    const [left, right] = [cards[a], cards[b]].map(boxOf).map((box) =>
+      (isStacked ? { left: box.top, right: box.bottom, bottom: box.right, x: box.y, y: box.x } : box));
     const both = [direction(sites[a], sites[b]), direction(sites[b], sites[a])];
     const isSymmetric = both[0].label === both[1].label;
     return both.map(({ kind, label }, back) => {
@@ -104,10 +107,18 @@ faultline.topology = (run) => {
       const [x0, x1] = level === 0 ? [left.right + 2, right.left - 2] : [left.x + 2 * LANE - inset, right.x - 2 * LANE + inset];
       const points = level === 0 ? [[x0, y], [x1, y]] : [[x0, left.bottom + 2], [x0, y], [x1, y], [x1, right.bottom + 2]];
       if (back) points.reverse();
+      if (isStacked) points.forEach((point) => point.reverse());
       const group = svg("g", { class: `wire ${kind}`, "data-from": sites[back ? b : a], "data-to": sites[back ? a : b] });
       group.append(svg("polyline", { points: points.join(" ") }), arrowhead(points[points.length - 2], points[points.length - 1]));
       const middle = (x0 + x1) / 2;
-      if (kind === "cut") group.append(cross(middle, y));
+      if (kind === "cut") group.append(isStacked ? cross(y, middle) : cross(middle, y));
+      if (isStacked) {
+        // A link that passes the cards has no room for a label. The text below the diagram has its state.
+        const lines = level > 0 || (back && isSymmetric) ? [] : wrap(label, Math.floor(y / 7.5));
+        const place = { x: back ? y + 10 : y - 10, style: `text-anchor: ${back ? "start" : "end"}` };
+        group.append(...lines.map((line, index) => svg("text", { ...place, y: middle + 4 + (index - (lines.length - 1) / 2) * 12 }, line)));
+        return group;
+      }
       const lines = back && isSymmetric ? [] : wrap(label, Math.max(Math.floor((x1 - x0) / 7), 8));
       group.append(...lines.map((line, index) =>
         svg("text", { x: middle, y: back ? y + 15 + index * 13 : y - 7 - (lines.length - 1 - index) * 13 }, line)));
@@ -169,7 +180,9 @@ faultline.topology = (run) => {
     if (lane.kind === "broker" && !["down", "unstarted", "removed"].includes(state.state)) {
       const session = states.find(lane.session, shownAt);
       const count = lane.leader_counts[states.first(lane.leader_counts, ([at]) => at > shownAt) - 1]?.[1] ?? 0;
-      parts.push(session ? states.describe(session) : "", `leads ${count} partition${count === 1 ? "" : "s"}`);
+      const problem = session ? states.describe({ ...session, more: "" }) : "";
+      // A tile has two lines.
+      parts.push(problem, `leads ${count}${problem || parts[0] ? "" : ` partition${count === 1 ? "" : "s"}`}`);
     }
     return parts.filter(Boolean).join(", ") || "healthy";
   };
@@ -182,14 +195,16 @@ faultline.topology = (run) => {
     if (element.textContent !== text) element.textContent = text;
   };
 
-  const drawTiles = () => {
+  /** @param {Lane[]} marked */
+  const drawTiles = (marked) => {
     for (const { lane, element, status } of tiles) {
       const state = states.find(lane.states, shownAt);
       if (!state) continue;
       const session = state.state === "up" ? states.find(lane.session, shownAt) : null;
       const [text, colour] = [statusOf(lane, state), (session && states.colourOf(session)) ?? states.colourOf(state) ?? ""];
-      if (status.textContent === text && element.className === colour) continue;
-      element.className = colour;
+      const className = marked.includes(lane) ? `${colour} marked` : colour;
+      if (status.textContent === text && element.className === className) continue;
+      element.className = className;
       element.style.setProperty("--state", `var(--${colour})`);
       element.title = `${lane.name} on ${lane.host}: ${text}`;
       status.textContent = text;
@@ -241,7 +256,7 @@ faultline.topology = (run) => {
   let sentences = /** @type {string[]} */ ([]);
   const drawSummary = () => {
     const down = lanes.filter((lane) => states.find(lane.states, shownAt)?.state === "down").map((lane) => lane.name);
-    const others = run.faults.filter((fault) => !fault.network && states.isActive(fault, shownAt)).map((fault) => fault.text);
+    const others = [...new Set(run.faults.filter((fault) => !fault.network && states.isActive(fault, shownAt)).map((fault) => fault.incident))];
     const parts = [
       `Network: ${sentences.join("; ") || "healthy"}.`,
       down.length > 0 ? `Down: ${down.join(", ")}.` : "",
@@ -251,8 +266,11 @@ faultline.topology = (run) => {
     setText(by("reach"), parts.filter(Boolean).join(" "));
   };
 
-  /** @param {number} at */
-  const draw = (at) => {
+  /**
+   * @param {number} at
+   * @param {number[]} marked
+   */
+  const draw = (at, marked) => {
     shownAt = at;
     const faults = run.faults.flatMap((fault) => {
       if (!fault.network || !states.isActive(fault, at)) return [];
@@ -267,8 +285,9 @@ faultline.topology = (run) => {
       drawTags();
     }
     setText(by("topology-time"), `at ${states.moment(at)} s`);
-    drawTiles();
+    drawTiles(marked.map((index) => run.lanes[index]));
     drawSummary();
+    return network;
   };
 
   return { draw, layout };

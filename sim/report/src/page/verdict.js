@@ -1,7 +1,9 @@
 "use strict";
 /** Renders the verdict of a run as the page header. `goTo` moves the timeline to a time. */
-faultline.verdict = (title, { status, headline, rows }, goTo) => {
+faultline.verdict = (title, { status, headline, why, harm, rows }, goTo) => {
   const { make, rich, header, states } = faultline;
+  /** Rows that qualify the whole page, and so are never folded away. */
+  const PROMINENT = ["Differs from the recording"];
 
   /** @param {VerdictItem} item */
   const statement = ({ text, status, at }) => {
@@ -13,10 +15,21 @@ faultline.verdict = (title, { status, headline, rows }, goTo) => {
     return element;
   };
 
-  const entries = rows.flatMap(({ label, collapsed, items }) => {
+  /** @param {Verdict["rows"]} rows */
+  const entries = (rows) => make("dl", {}, ...rows.flatMap(({ label, collapsed, items }) => {
     const list = make("ul", {}, ...items.map(statement));
     const content = collapsed ? make("details", {}, make("summary", { textContent: `Show ${items.length}` }), list) : list;
     return [make("dt", { textContent: label }), make("dd", {}, content)];
-  });
-  header(title, { tone: status, badge: status.toUpperCase(), headline, details: [make("dl", {}, ...entries)] });
+  }));
+
+  const [prominent, folded] = [true, false].map((wanted) => rows.filter(({ label }) => PROMINENT.includes(label) === wanted));
+  const contents = folded.filter(({ collapsed }) => !collapsed).map(({ label }) => label.toLowerCase()).join(", ");
+  const details = [
+    ...why.map((paragraph) => make("p", { className: "why" }, make("b", { textContent: "Why " }), ...rich(paragraph))),
+    ...(prominent.length > 0 ? [entries(prominent)] : []),
+    make("details", { className: "all" }, make("summary", { textContent: `Details: ${contents}` }), entries(folded)),
+  ];
+  // Lasting harm is red, even if the configuration allows it.
+  const tone = ["data-lost", "down"].includes(harm) ? "fail" : status;
+  header(title, { tone, badge: status.toUpperCase(), headline, details });
 };

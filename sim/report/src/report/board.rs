@@ -10,11 +10,12 @@ use faultline_analysis::timeline::topics::TopicNames;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Observer, Simulation, Unacknowledged};
 use faultline_scenario::deployment::Deployment;
-use faultline_types::id::{BrokerId, FaultId, ProcessId, SessionId, TopicPartition, Zxid};
+use faultline_types::id::{ClusterId, FaultId, ProcessId, SessionId, TopicPartition, Zxid};
 use faultline_types::observation::{Observation, Observed, ZkClientState, ZkRole};
 use faultline_types::time::{Instant, Span};
 
 use super::guest_board::GuestBoard;
+use super::replica_set::{ReplicaSet, partition_name};
 
 /// Maximum number of lines per kind; the rest are counted.
 const MAX_LINES: usize = 40;
@@ -30,7 +31,7 @@ pub struct Board {
     newest_controller: i32,
     zookeepers: BTreeMap<ProcessId, Server>,
     sessions: BTreeMap<ProcessId, (ZkClientState, SessionId)>,
-    partitions: BTreeMap<TopicPartition, Partition>,
+    partitions: BTreeMap<(ClusterId, TopicPartition), ReplicaSet>,
     paused: BTreeMap<ProcessId, Instant>,
     guests: GuestBoard,
 }
@@ -40,20 +41,6 @@ struct Server {
     role: ZkRole,
     epoch: u32,
     last_zxid: Zxid,
-}
-
-#[derive(Clone, Debug, Default)]
-struct Partition {
-    /// Brokers that still act as leader, by leader epoch.
-    leaders: BTreeMap<i32, ProcessId>,
-    isr: Option<(i32, Arc<[BrokerId]>)>,
-    replicas: BTreeMap<ProcessId, Replica>,
-}
-
-#[derive(Clone, Copy, Debug, Default)]
-struct Replica {
-    leo: u64,
-    high_watermark: u64,
 }
 
 impl Observer for Board {
@@ -68,7 +55,7 @@ impl Observer for Board {
                 self.faults.remove(fault);
                 self.steps.remove(fault);
             }
-            Observation::Down { .. } => self.on_down(who),
+            Observation::Down { .. } => self.on_down(who, &seen.what),
             Observation::Guest { report } => self.guests.on_report(who, report, seen.at),
             Observation::Pause => {
                 self.paused.insert(who, seen.at);
@@ -118,14 +105,14 @@ impl Board {
         Self { topics, ..self }
     }
 
-    fn on_down(&mut self, who: ProcessId) {
+    fn on_down(&mut self, who: ProcessId, what: &Observation) {
         self.controllers.remove(&who);
         self.sessions.remove(&who);
         self.paused.remove(&who);
         self.zookeepers.remove(&who);
         self.guests.forget(who);
         for partition in self.partitions.values_mut() {
-            partition.leaders.retain(|_, leader| *leader != who);
+            partition.observe(who, what);
         }
     }
 
@@ -151,44 +138,15 @@ impl Board {
     }
 
     fn on_replica(&mut self, who: ProcessId, what: &Observation) {
-        match what {
-            Observation::Append { partition, base_offset, values, .. } => {
-                self.replica(*partition, who).leo = base_offset + values.len() as u64;
-            }
-            Observation::Truncate { partition, to, .. } => self.replica(*partition, who).leo = *to,
-            Observation::LogLoaded { partition, leo, high_watermark, .. } => {
-                *self.replica(*partition, who) = Replica { leo: *leo, high_watermark: *high_watermark };
-            }
-            Observation::HighWatermark { partition, value, .. } => {
-                self.replica(*partition, who).high_watermark = *value;
-            }
-            Observation::LeaderBegin { partition, leader_epoch, leo } => {
-                self.replica(*partition, who).leo = *leo;
-                self.partitions.entry(*partition).or_default().leaders.insert(*leader_epoch, who);
-            }
-            Observation::LogDeleted { partition, .. } => {
-                if let Some(known) = self.partitions.get_mut(partition) {
-                    known.replicas.remove(&who);
-                }
-                self.partitions.retain(|id, known| id != partition || !known.replicas.is_empty());
-            }
-            Observation::LeaderEnd { partition, leader_epoch } => {
-                if let Some(known) = self.partitions.get_mut(partition) {
-                    known.leaders.remove(leader_epoch);
-                }
-            }
-            Observation::IsrLocal { partition, leader_epoch, isr, .. } => {
-                let known = &mut self.partitions.entry(*partition).or_default().isr;
-                if known.as_ref().is_none_or(|(epoch, _)| leader_epoch >= epoch) {
-                    *known = Some((*leader_epoch, isr.clone()));
-                }
-            }
-            _ => {}
+        let Some((process, partition)) = self.deployment.process(who).zip(ReplicaSet::partition_of(what)) else {
+            return;
+        };
+        let key = (process.cluster, partition);
+        let state = self.partitions.entry(key).or_default();
+        state.observe(who, what);
+        if state.replicas.is_empty() {
+            self.partitions.remove(&key);
         }
-    }
-
-    fn replica(&mut self, partition: TopicPartition, who: ProcessId) -> &mut Replica {
-        self.partitions.entry(partition).or_default().replicas.entry(who).or_default()
     }
 
     /// Formats the state, with times relative to `start`.
@@ -246,17 +204,17 @@ impl Board {
 
     fn partitions(&self, out: &mut String) {
         let name = |id: &ProcessId| self.deployment.name(*id).to_owned();
-        for (partition, state) in self.partitions.iter().take(MAX_LINES) {
+        for (&(cluster, partition), state) in self.partitions.iter().take(MAX_LINES) {
             let leaders: Vec<_> =
                 state.leaders.iter().map(|(epoch, who)| format!("{} (epoch {epoch})", name(who))).collect();
             let leaders = if leaders.is_empty() { "no leader".to_owned() } else { leaders.join(" and ") };
-            let isr: Vec<_> = state.isr.iter().flat_map(|(_, isr)| isr.iter()).map(ToString::to_string).collect();
+            let isr: Vec<_> = state.isr.iter().map(ToString::to_string).collect();
             let replicas: Vec<_> =
                 state.replicas.iter().map(|(who, r)| format!("{} {}/{}", name(who), r.leo, r.high_watermark)).collect();
             let _ = writeln!(
                 out,
                 "  partition    {}: {leaders}, ISR {}; LEO/HW {}",
-                self.topics.partition(*partition),
+                partition_name(cluster, partition, &self.topics, &self.deployment),
                 isr.join(","),
                 replicas.join(", ")
             );

@@ -19,18 +19,18 @@ use crate::plan::Plan;
 
 /// Faults of one kind that began and ended together, such as the crashes of a site's hosts.
 #[derive(Clone, Debug)]
-pub(super) struct Incident {
-    pub(super) ids: Vec<FaultId>,
-    pub(super) began: Instant,
+pub(crate) struct Incident {
+    pub(crate) ids: Vec<FaultId>,
+    pub(crate) began: Instant,
     /// The first of the faults.
-    pub(super) timed: Timed,
-    scope: FaultScope,
+    pub(crate) timed: Timed,
+    pub(crate) scope: FaultScope,
     /// A clause in the past tense, without the duration.
-    pub(super) clause: String,
+    pub(crate) clause: String,
 }
 
 /// Returns the incidents that began during a run, in that order. An operator's steps are not among them.
-pub(super) fn of(plan: &Plan, timeline: &[Line]) -> Vec<Incident> {
+pub(crate) fn of(plan: &Plan, timeline: &[Line]) -> Vec<Incident> {
     let mut all: Vec<Incident> = Vec::new();
     for line in timeline {
         let Event::Observed { observation: Observation::FaultBegin { fault, scope, .. }, .. } = &line.event else {
@@ -95,7 +95,7 @@ fn verb(fault: &Fault) -> Option<[&'static str; 2]> {
 
 impl Incident {
     /// Returns the clause with the duration, unless the fault is a single event such as a crash.
-    pub(super) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         if self.is_event() { self.clause.clone() } else { self.with_duration() }
     }
 
@@ -105,14 +105,14 @@ impl Incident {
     }
 
     /// Returns the clause with the duration and the netem settings.
-    pub(super) fn details(&self) -> String {
+    pub(crate) fn details(&self) -> String {
         match &self.timed.fault {
             Fault::Impair { netem, .. } => format!("{} ({})", self.with_duration(), netem.text()),
             _ => self.with_duration(),
         }
     }
 
-    fn with_duration(&self) -> String {
+    pub(crate) fn with_duration(&self) -> String {
         match self.timed.duration {
             Span::ZERO => self.clause.clone(),
             _ if self.timed.is_permanent() => format!("{} permanently", self.clause),
@@ -121,7 +121,7 @@ impl Incident {
     }
 
     /// Returns the moment at which it ended.
-    pub(super) fn ended(&self) -> Instant {
+    pub(crate) fn ended(&self) -> Instant {
         if self.timed.is_permanent() { Instant::MAX } else { self.began + self.timed.duration }
     }
 }
@@ -135,6 +135,12 @@ impl Wording<'_> {
     fn clause(&self, incident: &Incident) -> String {
         let Incident { timed, scope, .. } = incident;
         let quoted = || format!("the fault \"{}\"", timed.text(self.scenario));
+        let cluster = self.deployment.cluster_name(timed.cluster);
+        match timed.fault {
+            Fault::FailOver { .. } => return format!("an operator failed over to {cluster}"),
+            Fault::FailBack { .. } => return format!("an operator failed back to {cluster}"),
+            _ => {}
+        }
         if scope.processes.is_empty() && scope.hosts.is_empty() && scope.links.is_empty() {
             return format!("{} found no target", quoted());
         }

@@ -13,6 +13,7 @@ use faultline_types::observation::Observed;
 use faultline_types::waits::Inspector;
 
 use super::compaction::Compaction;
+use super::failover::Moves;
 use super::{guests, invariants, mirrors, numbers, steps, text, verdict, violations};
 use crate::result::RunResult;
 
@@ -23,6 +24,7 @@ pub struct Reporter {
     run_timeline: RecordedTimeline,
     recorder: Recorder,
     compaction: Compaction,
+    moves: Moves,
 }
 
 /// The result and the timeline of a finished run.
@@ -43,6 +45,7 @@ impl Reporter {
             run_timeline: RecordedTimeline::of(scenario),
             recorder: Recorder::new(scenario),
             compaction: Compaction::default(),
+            moves: Moves::default(),
         }
     }
 
@@ -61,6 +64,7 @@ impl Observer for Reporter {
     fn observe(&mut self, seen: &Observed) {
         self.recorder.observe(seen);
         self.compaction.observe(seen);
+        self.moves.observe(seen);
         self.run_timeline.observe(seen, &self.recorder);
     }
 
@@ -72,9 +76,10 @@ impl Observer for Reporter {
 impl RunReport {
     /// Returns the report of the finished run that `reporter` has observed.
     pub fn new(reporter: Reporter, finished: &Finished) -> Self {
-        let Reporter { scenario, run_timeline, recorder, compaction } = reporter;
+        let Reporter { scenario, run_timeline, recorder, compaction, moves } = reporter;
         let run_timeline = run_timeline.complete(&recorder);
-        let result = RunResult::new(&scenario, finished, recorder);
+        let mut result = RunResult::new(&scenario, finished, recorder);
+        result.failover = moves.finish(&scenario, finished, &result.impact);
         let ended = finished.outcome.ended;
         let deployment = scenario.deployment();
         Self {

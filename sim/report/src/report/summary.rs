@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use faultline_analysis::impact::{Cause, CauseId, Symptom, WriteStall};
 use faultline_analysis::released::{self, without_state};
 use faultline_analysis::timeline::builder::Line;
-use faultline_analysis::timeline::{grouped, many};
+use faultline_analysis::timeline::{about, grouped, many};
 use faultline_invariants::{Family, Invariant};
 use faultline_run::run::Finished;
 use faultline_types::defect::{self, Defect};
@@ -57,6 +57,11 @@ impl<'a> Summary<'a> {
 
     /// Formats the first line: the status, the consequence and the faults behind it.
     pub fn headline(&self, result: &RunResult) -> String {
+        format!("{}  {}", result.status(), self.consequence(result))
+    }
+
+    /// Formats the headline without the status.
+    pub(crate) fn consequence(&self, result: &RunResult) -> String {
         let lead = self.lead(result);
         let text = match violations::in_order(&self.finished.judgement).first() {
             Some((report, violation)) => {
@@ -91,7 +96,7 @@ impl<'a> Summary<'a> {
         };
         let marks = result.scorecard().more.marks;
         let text = if marks.is_empty() { self.capitalised(&text) } else { marks.before(&text) };
-        format!("{}  {text}.", result.status())
+        text + "."
     }
 
     /// Formats the headline and the further consequences, none of which needs a rerun.
@@ -163,6 +168,13 @@ impl<'a> Summary<'a> {
 
     /// Formats the main cause.
     pub fn why(&self, result: &RunResult) -> String {
+        let mut out = String::new();
+        rows(&mut out, "Why", self.reasons(result));
+        out
+    }
+
+    /// Returns the paragraphs of [`Self::why`].
+    pub(crate) fn reasons(&self, result: &RunResult) -> Vec<String> {
         let mut sentences = Vec::new();
         let cause = self.cause(result);
         if let Some(cause) = cause.as_ref().filter(|cause| cause.id != CauseId::KnownDefect || result.bugs.is_empty()) {
@@ -185,9 +197,7 @@ impl<'a> Summary<'a> {
         {
             lines.push(format!("The loss has another cause: {}", plain(&loss)));
         }
-        let mut out = String::new();
-        rows(&mut out, "Why", lines);
-        out
+        lines
     }
 
     /// Formats the first fix, or the checks of a run that needs none, and the real clients of a session.
@@ -239,7 +249,7 @@ impl<'a> Summary<'a> {
         if let Some(loss) = result.findings().iter().find(|finding| finding.kind == Kind::LostRecords) {
             let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
             let mut lead = Lead {
-                clause: loss.text.clone(),
+                clause: self.loss_with_failover(result).unwrap_or_else(|| loss.text.clone()),
                 covers: [of_violation, vec![loss.kind]].concat(),
                 symptom: Some(symptom),
             };
@@ -280,8 +290,30 @@ impl<'a> Summary<'a> {
         Lead { clause: first.text.clone(), covers: vec![first.kind], symptom }
     }
 
+    /// Describes the records that a mirror's source lost, together with the failover that made up for some of them.
+    fn loss_with_failover(&self, result: &RunResult) -> Option<String> {
+        let (failover, scenario) = (result.failover?, &self.plan.scenario);
+        let mirror = &scenario.mirrors[failover.mirror];
+        if result.impact.losses.iter().any(|loss| loss.cluster != mirror.from) {
+            return None;
+        }
+        let [source, target] = [mirror.from, mirror.to].map(|id| scenario.name_of_cluster(id).unwrap_or_default());
+        let lost = many(result.impact.lost_records(), "acknowledged record");
+        let copies = match failover.unmirrored {
+            0 => "had all records at the failover (RPO 0".to_owned(),
+            records => format!("lacked {} at the failover (RPO {}", grouped(records), about(failover.rpo)),
+        };
+        let rto = failover.rto.map(|rto| format!(", RTO {}", about(rto))).unwrap_or_default();
+        Some(format!("cluster {source} lost {lost}; {target} {copies}{rto})"))
+    }
+
+    /// Returns the symptom that the headline states.
+    pub(crate) fn symptom(&self, result: &RunResult) -> Option<Symptom> {
+        self.lead(result).symptom
+    }
+
     /// Returns the cause of the headline.
-    fn cause(&self, result: &RunResult) -> Option<Cause> {
+    pub(crate) fn cause(&self, result: &RunResult) -> Option<Cause> {
         let lead = self.lead(result);
         if lead.symptom == Some(Symptom::LostRecords) {
             return failure::cause("--max-lost", &self.plan.scenario, result);

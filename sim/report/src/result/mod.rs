@@ -24,6 +24,7 @@ use faultline_types::time::Span;
 pub use self::finding::{Finding, Kind};
 use self::verdict::{Evidence, Verdict};
 use crate::report::answer::{Metrics, NamedCause, Status, not_simulated};
+use crate::report::failover::Failover;
 use crate::report::gates::Gates;
 use crate::report::guest_metrics::GuestMetrics;
 use crate::report::scorecard::{MoreMetrics, Scorecard};
@@ -52,6 +53,8 @@ pub struct RunResult {
     pub impact: Impact,
     /// The progress of each mirror.
     pub mirrors: Vec<MirrorProgress>,
+    /// The RPO and RTO of a failover. Only a [`Reporter`](crate::report::outcome::Reporter) measures them.
+    pub failover: Option<Failover>,
     /// The results about the real applications of a session.
     pub review: Review,
     /// The scenario's names for topics. Findings and causes use them; the results of the invariants do not.
@@ -127,6 +130,7 @@ impl RunResult {
             recovery,
             impact,
             mirrors: Vec::new(),
+            failover: None,
             review: Review::default(),
             topics: TopicNames::default(),
             guests,

@@ -251,7 +251,7 @@ fn lose_disk(process: faultline_types::id::ProcessId) -> Fault {
 }
 
 /// Adds a mirror from the standby cluster back to the primary, unless one exists. It runs at the primary.
-fn add_failback_mirror(scenario: &mut Scenario) {
+pub fn add_failback_mirror(scenario: &mut Scenario) {
     let Some(there) = scenario.mirrors.first().cloned() else { return };
     let is_back = |mirror: &Mirror| (mirror.from, mirror.to) == (there.to, there.from);
     if !scenario.mirrors.iter().any(is_back) {

@@ -1,14 +1,12 @@
 //! Disaster recovery: RTO, RPO, lost records and failback of each strategy.
 //!
 //! [`strategy`] maps strategies to scenarios, [`disaster`] lists the disasters, and `disaster_plan` schedules one with
-//! the operator's response. `recovery` derives the RTO from the run's impact, `tracker` follows records across
-//! clusters, and [`figures`] holds the results.
+//! the operator's response. `tracker` follows records across clusters, and [`figures`] holds the results.
 
 mod backup;
 pub mod disaster;
 mod disaster_plan;
 pub mod figures;
-mod recovery;
 pub mod strategy;
 mod tracker;
 
@@ -24,6 +22,7 @@ use faultline_types::time::{Instant, Span};
 
 use self::disaster::{Disaster, Operator};
 use self::disaster_plan::Service;
+pub use self::disaster_plan::add_failback_mirror;
 use self::figures::Figures;
 use self::strategy::Strategy;
 use self::tracker::RecordTracker;

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::impact::Impact;
+use faultline_analysis::impact::rto::Outages;
 use faultline_engine::kernel::Observer;
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_scenario::mirror::Mirror;
@@ -18,7 +19,6 @@ use faultline_types::time::{Instant, Span};
 use super::disaster::Disaster;
 use super::disaster_plan::{DisasterPlan, FailbackPlan, Service};
 use super::figures::{Failback, Figures};
-use super::recovery::Outages;
 use super::strategy::Strategy;
 
 /// A record's identity: its origin cluster and value id. A record that applications write to several clusters has a

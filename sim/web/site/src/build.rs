@@ -44,8 +44,19 @@ pub(crate) fn build(root: &Path, site: &Path) -> Result<()> {
             fs::copy(&path, partial.join(name)).with_context(|| path.display().to_string())?;
         }
     }
+    crate::manual::write(root, &partial.join("manual"))?;
+    link_to_source(&partial.join("index.html"))?;
     remove(site)?;
     Ok(fs::rename(partial, site)?)
+}
+
+/// Adds a link to the repository, if a GitHub workflow builds the site. Otherwise its address is unknown.
+fn link_to_source(index: &Path) -> Result<()> {
+    if let (Ok(server), Ok(repository)) = (env::var("GITHUB_SERVER_URL"), env::var("GITHUB_REPOSITORY")) {
+        let link = format!(r#"<a href="{server}/{repository}" target="_blank" class="optional">Source</a>"#);
+        fs::write(index, fs::read_to_string(index)?.replace("<!-- source -->", &link))?;
+    }
+    Ok(())
 }
 
 fn remove(dir: &Path) -> Result<()> {

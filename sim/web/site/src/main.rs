@@ -1,9 +1,10 @@
 //! `cargo site`: builds the web site into `target/site`, and serves it on loopback.
 
 mod build;
+mod manual;
 mod serve;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::Result;
@@ -41,6 +42,16 @@ fn run() -> Result<()> {
         println!("Wrote {}", site.display());
     }
     if serves { serve::serve(&site, port) } else { Ok(()) }
+}
+
+/// Lists the files in a directory and below it.
+fn files(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
+    let mut all = Vec::new();
+    for entry in std::fs::read_dir(directory)? {
+        let path = entry?.path();
+        if path.is_dir() { all.extend(files(&path)?) } else { all.push(path) }
+    }
+    Ok(all)
 }
 
 fn main() -> ExitCode {

@@ -11,9 +11,9 @@ use tiny_http::{Header, Response, Server};
 /// Serves until the process is ended. The files are read once, so no request can name another path.
 pub(crate) fn serve(site: &Path, port: u16) -> Result<()> {
     let mut files = BTreeMap::new();
-    for entry in fs::read_dir(site).with_context(|| format!("{}: build the site first", site.display()))? {
-        let entry = entry?;
-        files.insert(format!("/{}", entry.file_name().to_string_lossy()), fs::read(entry.path())?);
+    for path in crate::files(site).with_context(|| format!("{}: build the site first", site.display()))? {
+        let address: String = path.strip_prefix(site)?.iter().map(|part| format!("/{}", part.display())).collect();
+        files.insert(address, fs::read(&path)?);
     }
     let server = Server::http((Ipv4Addr::LOCALHOST, port))
         .map_err(|error| anyhow!("--port {port}: {error}; choose another, or 0 for any"))?;

@@ -1,5 +1,7 @@
 //! The account of a split brain: both controllers, why the first did not know of the second, and what fenced it.
 
+mod beats;
+
 use std::fmt::Write as _;
 
 use faultline_analysis::timeline::builder::Line;
@@ -258,6 +260,11 @@ impl<'a> SplitBrains<'a> {
     }
 
     fn end(&self, overlap: &Overlap) -> Option<String> {
+        Some(format!("{} at {}.", self.ending(overlap)?, self.time(overlap.until)))
+    }
+
+    /// Returns a clause on the controller that ended the period.
+    fn ending(&self, overlap: &Overlap) -> Option<String> {
         let process = overlap.ended_by?;
         let is_down = self
             .between(overlap.until, overlap.until)
@@ -275,7 +282,7 @@ impl<'a> SplitBrains<'a> {
             (_, Some((_, ZkClientState::Expired))) => "learned that its session had expired, and resigned".to_owned(),
             _ => "resigned".to_owned(),
         };
-        Some(format!("{} {how} at {}.", self.deployment.name(process), self.time(overlap.until)))
+        Some(format!("{} {how}", self.deployment.name(process)))
     }
 
     fn expiry(&self, overlap: &Overlap) -> Option<Expiry> {

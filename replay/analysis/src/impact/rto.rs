@@ -5,9 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use faultline_analysis::impact::Impact;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::time::{Instant, Span};
+
+use super::Impact;
 
 /// Writes must continue for this long to count as recovered.
 const SUSTAINED: Span = Span::from_secs(30);
@@ -20,7 +21,7 @@ type Period = (Instant, Instant);
 
 /// Periods in which no producer could write to a partition.
 #[derive(Clone, Debug)]
-pub(super) struct Outages {
+pub struct Outages {
     /// One list per partition, in order of time.
     partitions: Vec<Vec<Period>>,
     /// Minimum time that writes must continue between two periods for the outage to count as ended.
@@ -31,7 +32,7 @@ pub(super) struct Outages {
 impl Outages {
     /// Finds the outages of a run that ended at `end`. `started` holds the first start time of each producer that ever
     /// ran. `pause` is the time between two sends of one producer to one partition.
-    pub(super) fn new(impact: &Impact, started: &BTreeMap<ProcessId, Instant>, pause: Span, end: Instant) -> Self {
+    pub fn new(impact: &Impact, started: &BTreeMap<ProcessId, Instant>, pause: Span, end: Instant) -> Self {
         let down = impact.client_downtime.iter().filter(|period| started.contains_key(&period.client));
         let not_started = started.values().map(|at| (Instant::ZERO, *at));
         let absent: Vec<Period> = down.map(|period| (period.from, period.until)).chain(not_started).collect();
@@ -47,7 +48,7 @@ impl Outages {
     }
 
     /// Returns the time from `since` until every partition has recovered; `None` if one never did.
-    pub(super) fn recovery_time(&self, since: Instant) -> Option<Span> {
+    pub fn recovery_time(&self, since: Instant) -> Option<Span> {
         let recovered = |periods: &Vec<Period>| {
             let chain =
                 |at: Instant, (from, until): &Period| if *from < at + self.sustained { at.max(*until) } else { at };

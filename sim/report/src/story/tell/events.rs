@@ -1,0 +1,140 @@
+//! The wording of the events that several kinds of story name.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use faultline_analysis::timeline::event::{Event, OperationEffect};
+use faultline_types::id::{BrokerId, ProcessId};
+use faultline_types::observation::{Observation, QuorumRole};
+use faultline_types::time::Instant;
+
+use super::Teller;
+use crate::story::draft::{Beat, Role};
+use crate::story::partition::{Change, PartitionHistory};
+
+/// Most events of one source that a story considers. It keeps the latest.
+const MAX_EVENTS: usize = 12;
+
+fn latest(mut beats: Vec<Beat>) -> Vec<Beat> {
+    beats.sort_by_key(|beat| beat.at);
+    beats.split_off(beats.len().saturating_sub(MAX_EVENTS))
+}
+
+impl Teller<'_> {
+    fn brokers(&self, ids: &[BrokerId]) -> String {
+        let deployment = self.history.deployment.seen_from(self.subject.cluster);
+        self.names(ids.iter().filter_map(|id| deployment.broker(*id)))
+    }
+
+    pub(super) fn change(&self, partition: &PartitionHistory, at: Instant, change: &Change) -> String {
+        let name = &partition.name;
+        match *change {
+            Change::Elected { leader, epoch, leo } => {
+                format!(
+                    "{} became leader of {name} in epoch {epoch}, with its log ending at offset {leo}",
+                    self.name(leader)
+                )
+            }
+            Change::IsrShrunk { ref isr } => {
+                let alone = if isr.len() == 1 { " alone" } else { "" };
+                let min_isr = partition.min_isr.at(at).map(|it| format!(" (min.insync.replicas={it})"));
+                format!("the ISR of {name} shrank to {}{alone}{}", self.brokers(isr), min_isr.unwrap_or_default())
+            }
+            Change::Shortened { replica, from, to, by_restart: true } => format!(
+                "{} restarted without the records that were not on its disk, so its log of {name} fell from offset {from} \
+                 to {to}",
+                self.name(replica)
+            ),
+            Change::Shortened { replica, from, to, by_restart: false } => {
+                format!("{} truncated its log of {name} from offset {from} to {to}", self.name(replica))
+            }
+            Change::Deleted { replica, .. } => format!("{} deleted its log of {name}", self.name(replica)),
+        }
+    }
+
+    /// Returns the elections, shrinking ISRs and truncations of a partition.
+    pub(super) fn changes(
+        &self,
+        partition: &PartitionHistory,
+        period: &RangeInclusive<Instant>,
+        role: Role,
+    ) -> Vec<Beat> {
+        let events = partition.events.iter().filter(|(at, _)| period.contains(at));
+        latest(events.map(|(at, change)| Beat::new(*at, role, self.change(partition, *at, change))).collect())
+    }
+
+    /// Returns the events of the story's transaction and group.
+    pub(super) fn coordination(&self, period: &RangeInclusive<Instant>) -> Vec<Beat> {
+        let events = self.panels.iter().flat_map(|panel| {
+            let since = if panel.since > Instant::ZERO { panel.since } else { *period.start() };
+            panel.events.iter().filter(move |(at, ..)| (since..=*period.end()).contains(at))
+        });
+        let beat = |(at, clause, is_link): &(Instant, String, bool)| {
+            Beat::new(*at, if *is_link { Role::Link } else { Role::Context }, clause.clone())
+        };
+        latest(events.map(beat).collect())
+    }
+
+    /// Returns the changes of controllers, quorum leaders and brokers' sessions.
+    pub(super) fn control_plane(&self, period: &RangeInclusive<Instant>, role: Role) -> Vec<Beat> {
+        let deployment = &self.history.deployment;
+        let is_own = |id: &ProcessId| deployment.process(*id).is_some_and(|it| it.cluster == self.subject.cluster);
+        // An event that names no process does not show its cluster.
+        let is_only_cluster = self.history.scenario.others.is_empty();
+        let mut beats = Vec::new();
+        for line in self.outline.timeline.iter().filter(|line| period.contains(&line.at)) {
+            let clause = match &line.event {
+                Event::Controllers { elected: Some((id, epoch)), .. } if is_own(id) => {
+                    format!("{} became the active controller in epoch {epoch}", self.name(*id))
+                }
+                Event::Controllers { active, .. } if active.is_empty() && is_only_cluster => {
+                    "no controller was active any more".to_owned()
+                }
+                Event::ZooKeeperLeaderLost { leader } if is_own(leader) => {
+                    format!("ZooKeeper lost its leader, {}", self.name(*leader))
+                }
+                Event::SessionsExpiring { leader, owners, .. } if is_own(leader) && !owners.is_empty() => {
+                    let sessions = if owners.len() == 1 { "session" } else { "sessions" };
+                    format!("{} expired the ZooKeeper {sessions} of {}", self.name(*leader), self.names(owners.clone()))
+                }
+                Event::Fencing { fenced: true, brokers } if is_only_cluster => {
+                    format!("the controller fenced {}", self.brokers(brokers))
+                }
+                Event::Observed {
+                    process,
+                    observation: Observation::QuorumRole { role: QuorumRole::Resigned, .. },
+                } if is_own(process) => {
+                    format!("{} resigned as leader of the controller quorum", self.name(*process))
+                }
+                Event::Voters { voters } if is_only_cluster => {
+                    format!("the voters became {}", Vec::from_iter(voters.iter().map(ToString::to_string)).join(", "))
+                }
+                Event::Operation { effect: OperationEffect::EligibleCleared { first, .. } } if is_only_cluster => {
+                    let partition = self.outline.result.topics.partition(*first);
+                    format!("the controller cleared the eligible leader replicas of {partition}")
+                }
+                _ => continue,
+            };
+            beats.push(Beat::new(line.at, role, clause));
+        }
+        latest(beats)
+    }
+
+    /// Returns the first exit of each server that ended by itself, and a later one for the same reason.
+    pub(super) fn exits(&self, period: &RangeInclusive<Instant>) -> Vec<Beat> {
+        let mut exits: BTreeMap<_, Vec<Instant>> = BTreeMap::new();
+        for (at, process, reason) in self.history.exits.iter().filter(|(at, ..)| period.contains(at)) {
+            exits.entry((*process, reason)).or_default().push(*at);
+        }
+        let mut beats = Vec::new();
+        for ((process, reason), times) in exits {
+            let name = self.name(process);
+            beats.push(Beat::new(times[0], Role::Link, format!("{name} exited by itself: {reason}")));
+            if let [_, .., last] = times[..] {
+                let clause = format!("{name} had restarted and exited for that reason {} times", times.len());
+                beats.push(Beat::new(last, Role::Link, clause));
+            }
+        }
+        beats
+    }
+}

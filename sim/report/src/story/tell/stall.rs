@@ -1,0 +1,115 @@
+//! The story of a stall: what the client waited for, and what ended the wait.
+
+use std::ops::RangeInclusive;
+
+use faultline_analysis::impact::consumption::{Activity, outage_of};
+use faultline_analysis::impact::{Cause, CauseId, ReadStall, WriteStall};
+use faultline_analysis::released;
+use faultline_analysis::timeline::about;
+use faultline_types::time::Instant;
+
+use super::Teller;
+use crate::released::words;
+use crate::story::draft::{Beat, Role};
+use crate::story::partition::Change;
+
+/// Most causes of one stall that get a step.
+const MAX_CAUSES: usize = 2;
+
+impl Teller<'_> {
+    pub(super) fn write_stall(&self, stall: &WriteStall) -> Vec<Beat> {
+        let mut beats = self.stall(&(stall.from..=stall.until), Some(&stall.causes));
+        let writes = format!("writes of {} to {}", self.name(stall.producer), self.partition_name());
+        let length = about(stall.duration());
+        let has_stopped = self
+            .outline
+            .result
+            .impact
+            .client_downtime
+            .iter()
+            .any(|down| down.client == stall.producer && down.from == stall.until);
+        let outcome = match (stall.resumed, has_stopped) {
+            (true, _) => format!("{writes} resumed after {length}"),
+            (false, true) => format!("{writes} had stalled for {length} when the producer stopped"),
+            (false, false) => format!("{writes} had stalled for {length}, and did not resume before the run ended"),
+        };
+        beats.push(Beat::new(stall.until, Role::Outcome, outcome));
+        beats
+    }
+
+    pub(super) fn read_stall(&self, stall: &ReadStall) -> Vec<Beat> {
+        let period = stall.from..=stall.until;
+        let mut beats = self.stall(&period, None);
+        beats.extend(self.coordination(&period).into_iter().filter(|beat| beat.role == Role::Link));
+        let (reader, partition) = (stall.reader.name(&self.history.deployment), self.partition_name());
+        let what = match Activity::of(stall) {
+            Activity::Read => {
+                format!("{reader} had waited up to {} for records of {partition}", about(outage_of(stall)))
+            }
+            Activity::Commit => format!("{reader} had not committed an offset for {}", about(outage_of(stall))),
+            Activity::Checkpoint => {
+                format!("the offsets of {reader} had not been translated for {}", about(outage_of(stall)))
+            }
+            Activity::Mirror => {
+                beats.extend(self.largest_backlog(&period));
+                format!("{reader} had lagged on {partition} for {}", about(outage_of(stall)))
+            }
+        };
+        let when = if stall.until < self.outline.end { "the stall ended" } else { "the run ended" };
+        beats.push(Beat::new(stall.until, Role::Outcome, format!("{when} after {what}")));
+        beats
+    }
+
+    fn partition_name(&self) -> &str {
+        self.partitions.first().map_or("a partition", |partition| &partition.name)
+    }
+
+    /// Returns the faults, conditions and changes within a stall. `kinds` are its causes, if it has its own.
+    fn stall(&self, period: &RangeInclusive<Instant>, kinds: Option<&[CauseId]>) -> Vec<Beat> {
+        let mut causes: Vec<&Cause> = Vec::new();
+        for cause in &self.subject.causes {
+            let is_own = kinds.is_none_or(|kinds| kinds.contains(&cause.id)) && self.applies(cause, period);
+            if is_own && causes.iter().all(|known| known.id != cause.id) {
+                causes.push(cause);
+            }
+        }
+        causes.truncate(MAX_CAUSES);
+        let blaming = if causes.is_empty() { Vec::from_iter(self.subject.causes.first()) } else { causes.clone() };
+        let mut beats = self.faults(&blaming, *period.end());
+        let blamed = Vec::from_iter(beats.iter().map(|beat| beat.at));
+        beats.extend(causes.iter().filter_map(|cause| self.condition(cause, cause.at.max(*period.start()))));
+
+        // The last of the blamed faults to end within the stall may be what ended it.
+        let incidents = self.outline.incidents.iter().filter(|it| blamed.contains(&self.fault(it).at));
+        let ends = incidents.filter(|it| it.ended() > it.began && period.contains(&it.ended()));
+        if let Some(incident) = ends.max_by_key(|it| it.ended()) {
+            let clause = if blamed.len() == 1 {
+                "the fault ended".to_owned()
+            } else {
+                format!("the fault ended in which {}", incident.clause)
+            };
+            beats.push(Beat { at: incident.ended(), role: Role::Link, clause, ..self.fault(incident) });
+        }
+
+        if let Some(partition) = self.partitions.first() {
+            let events = || partition.events.iter().filter(|(at, _)| period.contains(at));
+            let election = events().rfind(|(_, change)| matches!(change, Change::Elected { .. }));
+            let shrink = events().find(|(_, change)| matches!(change, Change::IsrShrunk { .. }));
+            for (event, role) in [(election, Role::Link), (shrink, Role::Context)] {
+                beats.extend(event.map(|(at, change)| Beat::new(*at, role, self.change(partition, *at, change))));
+            }
+        }
+        if causes.iter().any(|cause| cause.id == CauseId::NoQuorum) {
+            beats.extend(self.control_plane(period, Role::Context).into_iter().take(1));
+        }
+        beats
+    }
+
+    /// Returns whether a cause, which quotes one example of its kind, is true of the story's partition in a period.
+    fn applies(&self, cause: &Cause, period: &RangeInclusive<Instant>) -> bool {
+        let path = words(released::parts(&cause.text).path);
+        let is_general = matches!(cause.id, CauseId::NoQuorum | CauseId::Election) || self.subject.is_mirrored;
+        let overlaps = cause.at <= *period.end() && cause.at + cause.duration >= *period.start();
+        overlaps && (is_general || self.partitions.first().is_some_and(|partition| path.contains(partition.own_name())))
+    }
+}
