@@ -259,7 +259,7 @@ test("the header shows the verdict in its colour, with its causes", async () => 
     const { page, errors } = await open(file);
     const [{ verdict, header }, badge] = [await dataOf(page), page.locator("#verdict .badge")];
     assert.deepEqual([errors, await badge.textContent()], [[], status]);
-    assert.equal(await page.locator("#verdict .headline").textContent(), `${status} ${header.headline.replaceAll("`", "")}`);
+    assert.equal(await page.locator("#verdict .headline").textContent(), `${status} ${header.summary.replaceAll("`", "")}`);
     assert.ok(verdict.startsWith(status) && (status === "PASS" || await page.locator("#verdict .why").first().isVisible()));
     assert.equal((await page.locator("#verdict dt").allTextContents()).includes("Cause"), /^ {2}Cause /m.test(verdict));
     colours.add(await badge.evaluate((element) => getComputedStyle(element).backgroundColor));

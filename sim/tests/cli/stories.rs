@@ -52,7 +52,7 @@ fn marked_as_lost(scene: &Value) -> u64 {
 
 #[test]
 fn a_split_brain_is_told_in_both_modes() {
-    let phrases = ["cut off", "stayed controller", "expired", "two controllers were active", "fenced the old one"];
+    let phrases = ["cut off", "stayed controller", "expired", "two controllers were active", "from changing anything"];
     assert_tells(&[&["wan-cut-two-controllers"][..], &LIGHT].concat(), "split-brain", &phrases);
     let run = [&["three-zones", "--fault", "isolate controller for 40s"][..], &LIGHT].concat();
     assert_tells(&run, "split-brain", &["was isolated", "asked the voters", "two controllers were active", "resigned"]);

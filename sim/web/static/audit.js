@@ -105,7 +105,7 @@ const showInput = ({ warnings, values, migrates }) => {
   by("audit-warnings").hidden = warnings.length === 0;
   by("audit-warning-list").replaceChildren(...items(warnings));
   addLinks(by("audit-warning-list"));
-  for (const [name, value] of Object.entries(values)) field(name).placeholder = value ?? "none";
+  for (const [name, value] of Object.entries(values)) field(name).placeholder = value || "none";
   /** @type {HTMLElement} */ (field("zookeeper_version").parentElement).hidden = !values.zookeeper_version && !field("zookeeper_version").value;
   // A scenario with a migration has no other audit.
   field("migration").disabled = migrates;

@@ -121,7 +121,7 @@ const simulate = async (what, prepare, history) => {
       showHeader(title, explained.header, goTo);
       showFixes(explained.fixes, apply);
     }
-    return `${header.status.toUpperCase()}: ${header.headline}`;
+    return `${header.status.toUpperCase()}: ${header.summary}`;
   });
   if (hasSucceeded || isShown) return;
   view.ariaBusy = null;

@@ -45,7 +45,7 @@
     const [summary, quorums] = [make("small", {}), make("div", {})];
     const head = make("tr", {}, ...["server", "role", "epoch", "session"].map((textContent) => make("th", { scope: "col", textContent })));
     const table = make("table", {}, make("thead", {}, head), make("tbody", {}, ...rows.map((row) => row.element)));
-    const element = make("div", { className: "panel controllers" }, make("h3", {}, cluster ? `Controllers (${cluster}) ` : "Controllers ", summary), make("div", { className: "rows" }, table), quorums);
+    const element = make("div", { className: "panel controllers" }, make("h3", {}, cluster ? `Controllers of cluster ${cluster} ` : "Controllers ", summary), make("div", { className: "rows" }, table), quorums);
 
     /** @type {Drawing["draw"]} */
     const draw = (at, marked, network) => {

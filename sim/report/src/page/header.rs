@@ -28,6 +28,8 @@ pub struct Header {
     pub headline: String,
     /// Labelled groups of statements; none is empty.
     pub rows: Vec<Row>,
+    /// The first line of `sim run` without its status: the worst effect, and the faults behind it.
+    summary: String,
     /// The main cause, in paragraphs.
     why: Vec<String>,
     /// The consequence for the cluster's users, which gives the page its colour.
@@ -126,7 +128,8 @@ impl Header {
         ];
         Self {
             status: result.status(),
-            headline: summary.consequence(result),
+            headline: result.headline().to_owned(),
+            summary: summary.consequence(result),
             why: summary.reasons(result),
             harm: Harm::of(result),
             scenes: Vec::new(),

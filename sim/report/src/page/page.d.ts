@@ -55,6 +55,7 @@ interface VerdictItem { text: string; status: Status | null; at: number | null }
 interface Verdict {
   status: Status;
   headline: string;
+  summary: string;
   why: string[];
   harm: "unaffected" | "interrupted" | "failed" | "down" | "data-lost";
   rows: { label: string; collapsed: boolean; items: VerdictItem[] }[];

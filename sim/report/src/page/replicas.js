@@ -12,6 +12,7 @@ faultline.replicas = (run, partition) => {
 
   /** @param {number} count */
   const records = (count) => `${count.toLocaleString("en")} record${count === 1 ? "" : "s"}`;
+  const epochs = [...new Set(partition.epochs)];
   const rows = partition.replicas.map((replica) => {
     const lane = run.lanes[replica.lane];
     const cells = { role: make("td", {}), isr: make("td", {}), log: make("div", { className: "log" }), offsets: make("td", { className: "offsets" }) };
@@ -88,7 +89,7 @@ faultline.replicas = (run, partition) => {
       log.replaceChildren(
         // Records from before the run have no part.
         ...span("epoch-0", 0, parts[0]?.start ?? leo),
-        ...parts.flatMap(({ start, end, branch }) => span(`epoch-${partition.epochs[branch] % SHADES}`, start, end, `e${partition.epochs[branch]}`)),
+        ...parts.flatMap(({ start, end, branch }) => span(`epoch-${epochs.indexOf(partition.epochs[branch]) % SHADES}`, start, end, `e${partition.epochs[branch]}`)),
         ...parts.flatMap(({ start, end, branch }) => exposures.filter((one) => one.branch === branch).flatMap(({ offsets: [first, last], is_lost }) =>
           span(is_lost ? "lost" : "risk", Math.max(first, start), Math.min(last, end), is_lost ? "lost" : "at risk"))),
         ...(mirrored !== undefined && exposures.length === 0 ? span("risk", mirrored, hw, "unmirrored") : []),
@@ -98,7 +99,7 @@ faultline.replicas = (run, partition) => {
     const inSync = present.filter(({ standing }) => standing?.is_in_sync).length;
     const minIsr = states.valueAt(partition.min_isr, at);
     const hasLeader = rows.some(({ element }) => element.classList.contains("leading"));
-    summary.textContent = `${hasLeader ? "" : "no leader, "}${inSync} of ${present.length} in the ISR${minIsr === undefined ? "" : `, min ISR ${minIsr}`}`;
+    summary.textContent = `${hasLeader ? "" : "no leader, last "}ISR ${inSync} of ${present.length}${minIsr === undefined ? "" : `, min ISR ${minIsr}`}`;
     summary.className = hasLeader && inSync >= (minIsr ?? 0) ? "" : "grave";
 
     const [lost, atRisk] = [true, false].map((wanted) => exposures.filter(({ is_lost }) => is_lost === wanted).reduce((sum, one) => sum + one.records, 0));

@@ -1,6 +1,6 @@
 "use strict";
 /** Renders the verdict of a run as the page header. `goTo` moves the timeline to a time. */
-faultline.verdict = (title, { status, headline, why, harm, rows }, goTo) => {
+faultline.verdict = (title, { status, summary, why, harm, rows }, goTo) => {
   const { make, rich, header, states } = faultline;
   /** Rows that qualify the whole page, and so are never folded away. */
   const PROMINENT = ["Differs from the recording"];
@@ -31,5 +31,5 @@ faultline.verdict = (title, { status, headline, why, harm, rows }, goTo) => {
   ];
   // Lasting harm is red, even if the configuration allows it.
   const tone = ["data-lost", "down"].includes(harm) ? "fail" : status;
-  header(title, { tone, badge: status.toUpperCase(), headline, details });
+  header(title, { tone, badge: status.toUpperCase(), headline: summary, details });
 };

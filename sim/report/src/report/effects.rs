@@ -23,7 +23,7 @@ use super::{applications, guests, readers, steps, transactions};
 use crate::result::{Finding, Kind};
 
 /// Maximum number of names to list; longer lists become a count.
-const MAX_NAMES: usize = 3;
+pub(super) const MAX_NAMES: usize = 3;
 /// Availability is reported only if it is below this value, in parts per million.
 const FULLY_AVAILABLE: u64 = 999_900;
 /// Availability below which a run counts as slow throughout, in parts per million.

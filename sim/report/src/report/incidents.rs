@@ -7,14 +7,14 @@ use faultline_analysis::timeline::about;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::Event;
 use faultline_scenario::Scenario;
-use faultline_scenario::deployment::Deployment;
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::fault::{Fault, HostSelector, Mode, Ports, ProcessSelector};
 use faultline_scenario::schedule::Timed;
 use faultline_types::id::{FaultId, HostId};
 use faultline_types::observation::{FaultScope, Observation};
 use faultline_types::time::{Instant, Span};
 
-use super::effects::names;
+use super::effects::{MAX_NAMES, names};
 use crate::plan::Plan;
 
 /// Faults of one kind that began and ended together, such as the crashes of a site's hosts.
@@ -180,7 +180,8 @@ impl Wording<'_> {
             return matches!(fault, Fault::Partition { .. }).then(|| "the network was partitioned".to_owned());
         };
         let [one, other] = [&from, &to].map(|side| self.places(side));
-        let [first, second] = [&one, &other].map(|side| names(side.clone(), "host"));
+        let first = self.group(&from, &to).unwrap_or_else(|| names(one.clone(), "host"));
+        let second = self.group(&to, &from).unwrap_or_else(|| names(other.clone(), "host"));
         let covers_all = from.len() + to.len() == self.scenario.topology.hosts.len();
         let is_single = one.len() == 1 && other.len() == 1;
         // Next to everything else, only the smaller side needs a name.
@@ -217,6 +218,24 @@ impl Wording<'_> {
             },
             _ => return None,
         })
+    }
+
+    /// Names one side of a cut by what its hosts run, if they are too many to list and have that in common.
+    fn group(&self, side: &BTreeSet<HostId>, other: &BTreeSet<HostId>) -> Option<String> {
+        if self.places(side).len() <= MAX_NAMES {
+            return None;
+        }
+        let is_all = |is_member: &dyn Fn(&Process) -> bool| {
+            let members = self.deployment.processes.iter().filter(|process| is_member(process));
+            *side == members.map(|process| process.host).filter(|host| !other.contains(host)).collect()
+        };
+        if is_all(&|process| matches!(process.kind, ProcessKind::ZooKeeper { .. })) {
+            Some("the ZooKeeper servers".to_owned())
+        } else if is_all(&Process::is_server) {
+            Some("the other servers".to_owned())
+        } else {
+            is_all(&|process| matches!(process.kind, ProcessKind::Broker { .. })).then(|| "the brokers".to_owned())
+        }
     }
 
     /// Names hosts: a whole site by its name, and a host with one server or client by that process.

@@ -1,6 +1,6 @@
 //! Follows one consumer group at its coordinators and members.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::timeline::many;
 use faultline_analysis::timeline::names::Names;
@@ -20,6 +20,8 @@ pub(super) struct GroupHistory {
     log: Option<TopicPartition>,
     /// The broker that loaded that partition last.
     coordinator: Option<ProcessId>,
+    /// The brokers that act as its coordinator.
+    loaded: BTreeSet<ProcessId>,
     members: BTreeMap<MemberId, ProcessId>,
 }
 
@@ -31,6 +33,7 @@ impl GroupHistory {
             names,
             log: None,
             coordinator: None,
+            loaded: BTreeSet::new(),
             members: BTreeMap::new(),
         }
     }
@@ -40,23 +43,33 @@ impl GroupHistory {
         let name = || self.names.process(who);
         let member = |id: &MemberId| self.members.get(id).map_or("a member".to_owned(), |id| self.names.process(*id));
         match &seen.what {
-            Observation::Down { .. } => self.panel.update(at, who, "no state"),
+            Observation::Down { .. } => {
+                self.loaded.remove(&who);
+                self.panel.update(at, who, "no state");
+            }
             Observation::CoordinatorLoaded { partition, .. } if Some(*partition) == self.log => {
-                if self.coordinator.replace(who) != Some(who) {
+                let former = self.coordinator.replace(who);
+                if former != Some(who) {
+                    if let Some(former) = former.filter(|former| self.loaded.contains(former)) {
+                        self.panel.update(at, former, "stale coordinator");
+                    }
                     self.panel.events.push((
                         at,
                         format!("{} became the coordinator of group {}", name(), self.group),
                         true,
                     ));
                 }
+                self.loaded.insert(who);
                 self.panel.set(at, &name(), Some(who), "coordinator".to_owned());
             }
             Observation::CoordinatorUnloaded { partition, .. } if Some(*partition) == self.log => {
+                self.loaded.remove(&who);
                 self.panel.update(at, who, "former coordinator");
             }
             Observation::GroupState { partition, group, state, generation, members } if *group == self.group => {
                 self.log = Some(*partition);
                 self.coordinator.get_or_insert(who);
+                self.loaded.insert(who);
                 let members = many((*members).into(), "member");
                 let state = format!("coordinator: {state:?}, generation {generation}, {members}");
                 self.panel.set(at, &name(), Some(who), state);

@@ -25,6 +25,8 @@ pub(super) struct TransactionHistory {
     log: Option<TopicPartition>,
     /// The partitions with records of an open transaction, each with its first offset.
     open: BTreeMap<TopicPartition, u64>,
+    /// A decision that a coordinator has appended, until one has seen it committed.
+    proposed: Option<TxnState>,
 }
 
 impl TransactionHistory {
@@ -39,6 +41,7 @@ impl TransactionHistory {
             producers: BTreeSet::new(),
             log: None,
             open: BTreeMap::new(),
+            proposed: None,
         }
     }
 
@@ -81,10 +84,20 @@ impl TransactionHistory {
     fn on_state(&mut self, at: Instant, who: ProcessId, record: &TxnRecord, cause: StateCause) {
         self.producer_ids.insert(record.producer.id);
         let (name, state) = (self.names.process(who), state_name(record.state));
-        self.panel.set(at, &name, Some(who), format!("coordinator: {state}, epoch {}", record.producer.epoch));
+        self.panel.set(at, &name, Some(who), format!("coordinator: {state}, producer epoch {}", record.producer.epoch));
+        let doubt = match self.proposed {
+            Some(proposed) if proposed == record.state => ", which no coordinator had seen replicated".to_owned(),
+            Some(proposed) if record.state == TxnState::Ongoing => {
+                format!(", since its log lacked the {} record", state_name(proposed))
+            }
+            _ => String::new(),
+        };
+        if cause != StateCause::Load {
+            self.proposed = None;
+        }
         let event = match (cause, record.state) {
             (StateCause::Load, _) => {
-                format!("{name} became the transaction's coordinator and loaded the state {state}")
+                format!("{name} became the transaction's coordinator and loaded the state {state}{doubt}")
             }
             (StateCause::Timeout, _) => format!("coordinator {name} aborted the transaction, which had timed out"),
             (StateCause::Fencing, _) => format!("coordinator {name} aborted the transaction for a new producer"),
@@ -103,12 +116,13 @@ impl TransactionHistory {
             self.log = Some(partition);
             self.producer_ids.insert(record.producer.id);
             if let TxnState::Prepare(_) = record.state {
+                self.proposed = Some(record.state);
                 let state = state_name(record.state);
                 let written = Vec::from_iter(record.partitions.iter().map(|id| self.names.topics().partition(*id)));
                 let written = effects::names(written, "partition");
                 let event = format!("coordinator {name} appended {state} to {place}, for the records in {written}");
                 self.panel.events.push((at, event, false));
-                self.panel.set(at, &name, Some(who), format!("coordinator: {state}, not yet committed"));
+                self.panel.set(at, &name, Some(who), format!("coordinator: {state}, not yet replicated"));
             }
         }
         if !batch.producer.is_some_and(|producer| self.producer_ids.contains(&producer.id)) {
@@ -121,8 +135,9 @@ impl TransactionHistory {
             }
             Some(TxnPart::Marker { outcome, .. }) => {
                 let marker = if outcome == Outcome::Commit { "COMMIT" } else { "ABORT" };
-                self.panel.set(at, &place, None, format!("{marker} marker at offset {}", batch.base_offset));
+                // A later marker ends no records, so the first decides their fate.
                 if self.open.remove(&partition).is_some() {
+                    self.panel.set(at, &place, None, format!("{marker} marker at offset {}", batch.base_offset));
                     self.panel.events.push((at, format!("{name} appended the {marker} marker to {place}"), true));
                 }
             }

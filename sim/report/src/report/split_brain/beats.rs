@@ -39,8 +39,9 @@ impl SplitBrains<'_> {
         if let Some(Expiry { leader, at, timeout, resigned }) = self.expiry(overlap) {
             let leader = self.deployment.name(leader);
             let quorum = if resigned.is_some() { ", which had not yet noticed that it had no quorum," } else { "" };
+            let commit = if resigned.is_some() { "; the next quorum committed that" } else { "" };
             let clause = format!(
-                "ZooKeeper leader {leader}{quorum} expired {stale}'s session after {} without a heartbeat",
+                "ZooKeeper leader {leader}{quorum} expired {stale}'s session after {} without a heartbeat{commit}",
                 about(timeout)
             );
             beats.push(Beat::new(at, Role::Link, clause));
@@ -73,7 +74,7 @@ impl SplitBrains<'_> {
 
         let fencing = match is_fenced {
             Some(true) if self.is_kraft(overlap) => "; without a majority, the old one could commit nothing",
-            Some(true) => "; the new epoch fenced the old one, which changed nothing",
+            Some(true) => "; the new epoch had kept the old one from changing anything",
             Some(false) => "; the old one was not fenced",
             None => "",
         };

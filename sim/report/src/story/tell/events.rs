@@ -131,7 +131,7 @@ impl Teller<'_> {
             let name = self.name(process);
             beats.push(Beat::new(times[0], Role::Link, format!("{name} exited by itself: {reason}")));
             if let [_, .., last] = times[..] {
-                let clause = format!("{name} had restarted and exited for that reason {} times", times.len());
+                let clause = format!("{name} had restarted and exited for the same reason {} times", times.len());
                 beats.push(Beat::new(last, Role::Link, clause));
             }
         }

@@ -42,10 +42,9 @@ impl Teller<'_> {
         let clause = match failover.unmirrored {
             0 => format!("an operator failed over to {target}, which had every acknowledged record (RPO 0)"),
             records => format!(
-                "an operator failed over to {target}, which lacked {} of all partitions: the last {} of writes to \
-                 {source} (the RPO)",
-                many(records, "acknowledged record"),
-                about(failover.rpo)
+                "an operator failed over to {target}, which lacked the last {} of writes to {source} (the RPO): {} in all",
+                about(failover.rpo),
+                many(records, "acknowledged record")
             ),
         };
         beats.push(Beat::new(failover.at, Role::Link, clause));

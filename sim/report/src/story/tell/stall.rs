@@ -6,7 +6,7 @@ use faultline_analysis::impact::consumption::{Activity, outage_of};
 use faultline_analysis::impact::{Cause, CauseId, ReadStall, WriteStall};
 use faultline_analysis::released;
 use faultline_analysis::timeline::about;
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::Teller;
 use crate::released::words;
@@ -31,9 +31,11 @@ impl Teller<'_> {
         let outcome = match (stall.resumed, has_stopped) {
             (true, _) => format!("{writes} resumed after {length}"),
             (false, true) => format!("{writes} had stalled for {length} when the producer stopped"),
-            (false, false) => format!("{writes} had stalled for {length}, and did not resume before the run ended"),
+            (false, false) => format!("{writes} had stalled for {length}, and never resumed"),
         };
-        beats.push(Beat::new(stall.until, Role::Outcome, outcome));
+        // A stall that only the end of the producer ends must still be in the picture.
+        let at = if stall.resumed { stall.until } else { stall.until - Span::from_ms(2) };
+        beats.push(Beat::new(at, Role::Outcome, outcome));
         beats
     }
 
