@@ -127,6 +127,10 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     let is_split_brain = symptom == Some(Symptom::SplitBrain);
     let stories = stories(&plan, &Outline::new(&plan, &finished, &result, &timeline));
     reruns::print_causes(&plan, &finished, &mut result, budget, false, &mut out)?;
+    // The causes name a known bug, but only the summary describes it.
+    if !result.bugs.is_empty() {
+        write!(out, "{}", Summary::new(&plan, &finished, &timeline).why(&result))?;
+    }
     write!(out, "{stories}")?;
     if is_split_brain || violation.is_none() || result.impact.stale_controller_fenced == Some(false) {
         write!(out, "{}", split_brains.text(&result, &timeline))?;

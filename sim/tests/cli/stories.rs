@@ -72,9 +72,21 @@ fn a_loss_is_told_from_its_acknowledgement_to_the_last_copy() {
 }
 
 #[test]
+fn a_loss_is_told_with_the_fault_that_shrank_the_isr() {
+    let faults = ["--fault", "cut broker1 broker2,broker3 for 60s", "--fault", "lose-disk broker1 at 65s for 10s"];
+    let run =
+        [&["three-zones", "--set", "min.insync.replicas=1", "--kafka-version", "3.6.2"][..], &faults, &LIGHT].concat();
+    assert_tells(&run, "data-loss", &["cut off", "shrank to broker1 alone", "empty disk", "were lost"]);
+}
+
+#[test]
 fn a_stall_is_told_with_its_cause_and_its_end() {
     let run = [&["stretch-cluster", "--fault", "host-crash london"][..], &LIGHT].concat();
-    assert_tells(&run, "write-outage", &["london lost power", "which is no quorum", "resumed after"]);
+    assert_tells(
+        &run,
+        "write-outage",
+        &["london lost power", "which is no quorum", "quorum was back", "resumed after"],
+    );
     let run = ["mirror-wan-cut", "--partitions", "2", "--rate", "10"];
     assert_tells(&run, "read-outage", &["cut off", "had not copied", "had lagged"]);
 }

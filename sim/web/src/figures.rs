@@ -64,8 +64,11 @@ pub(crate) fn changes(before: &Scenario, after: &Scenario) -> Vec<String> {
 
     let (old, new) = (before.setting_values(), after.setting_values());
     for (key, value) in &new {
-        // The lines above cover these.
-        let is_covered = key.ends_with("known.bugs") || key.contains("layout.") || key.starts_with("site.");
+        // The lines above cover these, and the length of the run follows from its faults.
+        let is_covered = key.ends_with("known.bugs")
+            || key.contains("layout.")
+            || key.starts_with("site.")
+            || key == "phases.faults";
         if let Some(was) = old.get(key).filter(|was| *was != value && !is_covered) {
             all.push(format!("`{key}`: {was} → {value}"));
         }

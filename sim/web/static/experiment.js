@@ -62,7 +62,7 @@ const showVerdict = (now, before) => {
  */
 const showReport = (ran, { story, at, keepsView }) => frame.show(ran.html, (report, previous) => {
   const { timeline } = report;
-  timeline.stories?.open(story ?? previous?.timeline.stories?.current());
+  timeline.stories?.open(story ?? previous?.timeline.stories?.chosen());
   if (previous && keepsView) {
     const { view, run } = previous.timeline;
     if (view.from > run.from || view.to < run.to) timeline.look(view.from, view.to);
@@ -79,7 +79,7 @@ const showReport = (ran, { story, at, keepsView }) => frame.show(ran.html, (repo
 const state = () => {
   const timeline = frame.report()?.timeline;
   return current && {
-    experiment: current.verdict.experiment, before: compared?.experiment, earlier, at: timeline?.view.at, story: timeline?.stories?.current(),
+    experiment: current.verdict.experiment, before: compared?.experiment, earlier, at: timeline?.view.at, story: timeline?.stories?.chosen(),
   };
 };
 const save = () => {
@@ -104,12 +104,12 @@ const simulate = async (what, prepare, history) => {
     const { experiment, edit } = next;
     const before = next.before ? await ask("verdict", { experiment: next.before }) : current?.verdict;
     const ran = await ask("run", { experiment, edit }, ({ verdict }) => verdict && showVerdict(verdict, before));
-    const origin = (next.earlier ?? history)[0];
-    const changes = origin ? await ask("changes", { before: origin, after: ran.verdict.experiment }) : [];
+    const since = (/** @type {Experiment | undefined} */ before) => (before ? ask("changes", { before, after: ran.verdict.experiment }) : []);
+    const changes = await Promise.all([since(before?.experiment), since((next.earlier ?? history)[0])]);
     await showReport(ran, { ...next, keepsView: edit?.type === "move" });
     [current, compared, earlier, isShown, view.ariaBusy] = [ran, before, next.earlier ?? history, true, null];
     notify([next.notice?.(ran.verdict), save() ? "" : FORGETFUL].filter(Boolean).join(" "));
-    showChanges(changes);
+    showChanges(...changes);
     showControls(ran, change);
     setting.value = "";
     enable();

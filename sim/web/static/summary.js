@@ -46,10 +46,16 @@ export const showFigures = (now, before) => {
   by("figures").replaceChildren(...(before ? [make("tr", {}, make("td", {}), ...head)] : []), ...rows);
 };
 
-/** @param {string[]} changes The differences from the configuration that the experiment began with. */
-export const showChanges = (changes) => {
-  by("changed").hidden = changes.length === 0;
-  by("changes").replaceChildren(...changes.map((change) => make("li", {}, ...rich(change))));
+/**
+ * @param {string[]} latest The differences from the configuration of the compared run.
+ * @param {string[]} all The differences from the configuration that the experiment began with.
+ */
+export const showChanges = (latest, all) => {
+  const earlier = all.filter((change) => !latest.includes(change));
+  by("changed").hidden = latest.length + earlier.length === 0;
+  by("changes").replaceChildren(
+    ...earlier.map((change) => make("li", { className: "note" }, ...rich(change))),
+    ...latest.map((change) => make("li", {}, ...rich(change))));
 };
 
 /**

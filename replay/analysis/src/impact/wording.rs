@@ -443,13 +443,12 @@ fn no_quorum(voters: &[ProcessId], votes: usize, lost: usize, state: &State) -> 
     let sites: Vec<String> = placement(voters, state).iter().map(|(site, count)| format!("{site} {count}")).collect();
     let all = voters.len();
     let what = voter_name(state);
-    let sites = sites.join(", ");
+    let sites = if sites.len() > 1 { format!(" ({})", sites.join(", ")) } else { String::new() };
     let fact = match votes + lost >= all {
-        true if lost == all => format!("All {all} {what} ({sites}) were down"),
-        true => {
-            format!("Only {} of the {all} {what} ({sites}) {} left, which is no quorum", all - lost, were(all - lost))
-        }
-        false => format!("No side had a majority of the {what} ({sites})"),
+        true if lost == all && all == 1 => format!("The only {} was down", what.trim_end_matches('s')),
+        true if lost == all => format!("All {all} {what}{sites} were down"),
+        true => format!("Only {} of the {all} {what}{sites} {} left, which is no quorum", all - lost, were(all - lost)),
+        false => format!("No side had a majority of the {what}{sites}"),
     };
     format!("{fact}, so nothing could fail over.")
 }

@@ -98,7 +98,8 @@ interface Stories {
   open(id?: string): void;
   /** Returns the lanes that the step at the cursor marks. */
   draw(at: number): number[];
-  current(): string;
+  /** Returns the id of the story that is shown, unless it is the first. */
+  chosen(): string | undefined;
 }
 
 interface Run extends Interval {

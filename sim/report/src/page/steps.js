@@ -55,5 +55,5 @@ faultline.steps = (scenes, { moveCursor, onScene }) => {
     return isAtStep ? steps[chosen].lanes : [];
   };
 
-  return { open, draw, current: () => scene.id };
+  return { open, draw, chosen: () => (scene === told[0] ? undefined : scene.id) };
 };

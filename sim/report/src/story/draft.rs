@@ -1,5 +1,7 @@
 //! Reduces the events of a story to at most six steps.
 
+use std::collections::BTreeSet;
+
 use faultline_types::id::ProcessId;
 use faultline_types::time::{Instant, Span};
 
@@ -20,6 +22,8 @@ pub(crate) enum Role {
     Fault,
     /// A link in the chain of causes.
     Link,
+    /// The main cause.
+    Cause,
     /// The finding itself.
     Outcome,
 }
@@ -80,7 +84,9 @@ fn joined(mut clauses: Vec<String>) -> String {
 /// Returns the steps, in order of time.
 pub(super) fn steps(mut beats: Vec<Beat>) -> Vec<Draft> {
     beats.sort_by_key(|beat| (beat.at, beat.role == Role::Outcome, beat.role != Role::Fault));
-    beats.dedup_by(|later, earlier| later.clause == earlier.clause);
+    let mut seen = BTreeSet::new();
+    beats.retain(|beat| seen.insert((beat.at, beat.clause.clone())));
+    beats.dedup_by(|later, earlier| later.role != Role::Fault && later.clause == earlier.clause);
     loop {
         let steps = grouped(&beats, TOGETHER);
         if steps.len() <= MAX_STEPS {
@@ -102,7 +108,7 @@ pub(super) fn steps(mut beats: Vec<Beat>) -> Vec<Draft> {
             return steps;
         }
         let earliest = beats.iter().position(|beat| beat.role == Role::Link);
-        beats.remove(earliest.expect("faults and outcomes alone need few steps"));
+        beats.remove(earliest.expect("faults, a main cause and an outcome alone need few steps"));
     }
 }
 
@@ -113,7 +119,7 @@ fn grouped(beats: &[Beat], together: Span) -> Vec<Draft> {
     for beat in beats {
         let joins = steps.last().is_some_and(|last| match (beat.role, &last.events[..]) {
             (Role::Fault, []) => beat.at - last.faults[0].at <= together,
-            (Role::Context | Role::Link, [only]) => only.at == beat.at,
+            (Role::Context | Role::Link | Role::Cause, [only]) => only.at == beat.at,
             _ => false,
         });
         if !joins {

@@ -9,7 +9,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::observation::{DownCause, Observation, Observed, ReplicaRole};
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::Outline;
 use super::group::GroupHistory;
@@ -20,6 +20,9 @@ use super::transaction::TransactionHistory;
 use crate::report::replica_set::{ReplicaSet, partition_name};
 use crate::report::split_brain::SplitBrains;
 
+/// No process that has started within this time can have won and lost an election.
+const START_UP: Span = Span::from_secs(1);
+
 /// The observer of a second pass over a run, whose [`Outline`] is known.
 #[derive(Debug)]
 pub struct History<'a> {
@@ -29,6 +32,8 @@ pub struct History<'a> {
     pub(super) split_brains: SplitBrains<'a>,
     /// The servers that exited by themselves, each with the time and the reason.
     pub(super) exits: Vec<(Instant, ProcessId, Arc<str>)>,
+    /// The starts of all processes.
+    starts: Vec<(Instant, ProcessId)>,
     /// The processes that have received SIGTERM. Their exit is no event of its own.
     stopping: BTreeSet<ProcessId>,
     /// `None` for a partition that no story needs.
@@ -50,6 +55,7 @@ impl<'a> History<'a> {
             group: main.group.clone().map(|group| GroupHistory::new(group, names)),
             split_brains: SplitBrains::new(scenario),
             exits: Vec::new(),
+            starts: Vec::new(),
             stopping: BTreeSet::new(),
             partitions: BTreeMap::new(),
             mentioned: Vec::new(),
@@ -83,6 +89,11 @@ impl<'a> History<'a> {
         let transaction = self.transaction.iter().map(|history| &history.panel);
         let all = transaction.chain(self.group.iter().map(|history| &history.panel));
         all.filter(move |panel| story == 0 && !panel.rows.is_empty())
+    }
+
+    /// Returns whether a process was still loading its stored state, in which a former quorum leader resigns.
+    pub(super) fn has_just_started(&self, process: ProcessId, at: Instant) -> bool {
+        self.starts.iter().any(|(start, own)| *own == process && (*start..*start + START_UP).contains(&at))
     }
 
     /// Passes an observation to the history of its partition, if a story needs that.
@@ -127,6 +138,7 @@ impl Observer for History<'_> {
             Observation::FaultBegin { ref name, ref scope, .. } if matches!(&**name, "stop" | "restart") => {
                 return self.stopping.extend(&scope.processes);
             }
+            Observation::Up => return self.starts.push((seen.at, seen.process)),
             Observation::ControlledShutdownBegin => return self.stopping.extend([seen.process]),
             Observation::Down { ref cause, .. } => {
                 let was_stopped = self.stopping.remove(&seen.process);

@@ -70,6 +70,10 @@ impl Branch {
 }
 
 impl Log {
+    pub(crate) fn end(&self) -> u64 {
+        self.end
+    }
+
     pub(crate) fn truncate(&mut self, end: u64) {
         self.parts.retain(|(start, _)| *start < end);
         self.end = end;

@@ -83,8 +83,8 @@ impl Outline {
             let subject = subject.with_mirror(failover.mirror, None, scenario);
             match subjects[0].plot {
                 Plot::Violation(..) => subjects.push(subject),
-                Plot::Loss(_) => subjects.insert(0, subject),
-                // The outage until the operator acts is part of the failover.
+                Plot::Loss(ref loss) if !loss.causes.contains(&CauseId::ReplicasLost) => subjects.insert(0, subject),
+                // The outage until the operator acts, and the loss of the whole cluster, are part of the failover.
                 _ => subjects = vec![subject],
             }
         }

@@ -1,12 +1,12 @@
 //! The history of one partition: the state of each replica over time, and the events that a story can name.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::{BrokerId, ProcessId, ValueId};
 use faultline_types::kafka::config::Acks;
-use faultline_types::observation::{Observation, Observed, TruncateReason};
+use faultline_types::observation::{DownCause, Observation, Observed, ReplicaRole, TruncateReason};
 use faultline_types::time::Instant;
 use serde::Serialize;
 
@@ -32,6 +32,8 @@ pub(crate) struct PartitionHistory {
     newest: Option<(i32, ProcessId, Log)>,
     /// Whether that leader has gone down since.
     has_lost_leader: bool,
+    /// The brokers that have lost their disks, and have appended nothing since.
+    wiped: BTreeSet<ProcessId>,
     log_start: u64,
 }
 
@@ -54,26 +56,42 @@ pub(crate) struct Standing {
 
 #[derive(Clone, Debug)]
 pub(crate) enum Change {
-    /// A broker that did not lead before became leader, with its log ending at `leo`.
+    /// A broker that did not lead before became leader, with its log ending at `leo`. The `former` leader had this many
+    /// more records.
     Elected {
         leader: ProcessId,
         epoch: i32,
         leo: u64,
+        former: Option<(ProcessId, u64)>,
+    },
+    /// A replaced leader appended records, for the first time since the last other event.
+    StaleAppend {
+        leader: ProcessId,
+        epoch: i32,
     },
     IsrShrunk {
         isr: Arc<[BrokerId]>,
     },
-    /// A replica's log end fell. After a restart, the records were not on its disk.
+    /// A replica's log end fell.
     Shortened {
         replica: ProcessId,
         from: u64,
         to: u64,
-        by_restart: bool,
+        how: Shortening,
     },
     Deleted {
         replica: ProcessId,
         leo: u64,
     },
+}
+
+/// The reason why a log became shorter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Shortening {
+    Truncation,
+    /// A crash lost the page cache.
+    Unflushed,
+    DiskLost,
 }
 
 impl PartitionHistory {
@@ -93,7 +111,11 @@ impl PartitionHistory {
             self.events.push((at, change));
         }
         self.state.observe(who, &seen.what);
+        if let Observation::Down { cause: DownCause::DiskLost, .. } = seen.what {
+            self.wiped.insert(who);
+        }
         match seen.what {
+            Observation::Append { .. } => _ = self.wiped.remove(&who),
             Observation::Down { .. } if self.leader() == Some(who) => self.has_lost_leader = true,
             Observation::LeaderBegin { .. } => self.has_lost_leader = false,
             _ => {}
@@ -128,21 +150,30 @@ impl PartitionHistory {
     /// Returns the event that an observation is, given the state before it.
     fn change(&self, who: ProcessId, what: &Observation) -> Option<Change> {
         let before = self.state.replicas.get(&who).map_or(0, |offsets| offsets.leo);
+        let at_restart = if self.wiped.contains(&who) { Shortening::DiskLost } else { Shortening::Unflushed };
         match *what {
             Observation::LeaderBegin { leader_epoch: epoch, leo, .. } => {
                 // The controller also raises the epoch when it only shrinks the ISR.
                 let continues = !self.has_lost_leader && self.leader() == Some(who);
-                (!continues).then_some(Change::Elected { leader: who, epoch, leo })
+                let former = self.newest.as_ref().filter(|(_, leader, log)| *leader != who && log.end() > leo);
+                let former = former.map(|(_, leader, log)| (*leader, log.end() - leo));
+                (!continues).then_some(Change::Elected { leader: who, epoch, leo, former })
+            }
+            Observation::Append { role: ReplicaRole::Leader, leader_epoch: epoch, .. } => {
+                let is_stale =
+                    self.newest.as_ref().is_some_and(|(newest, leader, _)| epoch < *newest && *leader != who);
+                let is_repeated = matches!(self.events.last(), Some((_, Change::StaleAppend { .. })));
+                (is_stale && !is_repeated).then_some(Change::StaleAppend { leader: who, epoch })
             }
             Observation::IsrLocal { ref isr, .. } if isr.len() < self.state.isr.len() => {
                 (self.leader() == Some(who)).then(|| Change::IsrShrunk { isr: Arc::clone(isr) })
             }
             Observation::Truncate { to, reason, .. } if to < before => {
-                let by_restart = reason == TruncateReason::Recovery;
-                Some(Change::Shortened { replica: who, from: before, to, by_restart })
+                let how = if reason == TruncateReason::Recovery { at_restart } else { Shortening::Truncation };
+                Some(Change::Shortened { replica: who, from: before, to, how })
             }
             Observation::LogLoaded { leo: to, .. } if to < before => {
-                Some(Change::Shortened { replica: who, from: before, to, by_restart: true })
+                Some(Change::Shortened { replica: who, from: before, to, how: at_restart })
             }
             Observation::LogDeleted { .. } => Some(Change::Deleted { replica: who, leo: before }),
             _ => None,

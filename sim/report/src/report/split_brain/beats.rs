@@ -19,7 +19,7 @@ impl SplitBrains<'_> {
     pub(crate) fn opening(&self, cluster: ClusterId, at: Instant) -> Option<String> {
         let overlap = self.longest(cluster).filter(|overlap| overlap.elected <= at)?;
         let (name, epoch) = (self.deployment.name(overlap.stale), self.epoch(overlap.stale, &overlap)?);
-        Some(format!("at first, {name} was the active controller, in epoch {epoch}"))
+        Some(format!("{name} was the active controller, in epoch {epoch}"))
     }
 
     /// Returns the events of the longest split brain, and its start. `is_fenced` is the result of the checks on fencing.

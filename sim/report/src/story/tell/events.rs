@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use faultline_analysis::timeline::event::{Event, OperationEffect};
+use faultline_analysis::timeline::many;
+use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{BrokerId, ProcessId};
-use faultline_types::observation::{Observation, QuorumRole};
+use faultline_types::observation::{Observation, QuorumRole, ZkRole};
 use faultline_types::time::Instant;
 
 use super::Teller;
 use crate::story::draft::{Beat, Role};
-use crate::story::partition::{Change, PartitionHistory};
+use crate::story::partition::{Change, PartitionHistory, Shortening};
 
 /// Most events of one source that a story considers. It keeps the latest.
 const MAX_EVENTS: usize = 12;
@@ -29,23 +31,32 @@ impl Teller<'_> {
     pub(super) fn change(&self, partition: &PartitionHistory, at: Instant, change: &Change) -> String {
         let name = &partition.name;
         match *change {
-            Change::Elected { leader, epoch, leo } => {
+            Change::Elected { leader, epoch, leo, former } => {
+                let behind =
+                    former.map(|(former, more)| format!(", {} behind {}", many(more, "record"), self.name(former)));
+                let (leader, behind) = (self.name(leader), behind.unwrap_or_default());
                 format!(
-                    "{} became leader of {name} in epoch {epoch}, with its log ending at offset {leo}",
-                    self.name(leader)
+                    "{leader} became leader of {name} in epoch {epoch}, with its log ending at offset {leo}{behind}"
                 )
             }
+            Change::StaleAppend { leader, epoch } => format!(
+                "{} still acted as the leader of epoch {epoch}, and appended records to {name} that the new leader lacked",
+                self.name(leader)
+            ),
             Change::IsrShrunk { ref isr } => {
                 let alone = if isr.len() == 1 { " alone" } else { "" };
                 let min_isr = partition.min_isr.at(at).map(|it| format!(" (min.insync.replicas={it})"));
                 format!("the ISR of {name} shrank to {}{alone}{}", self.brokers(isr), min_isr.unwrap_or_default())
             }
-            Change::Shortened { replica, from, to, by_restart: true } => format!(
+            Change::Shortened { replica, from, to, how: Shortening::Unflushed } => format!(
                 "{} restarted without the records that were not on its disk, so its log of {name} fell from offset {from} \
                  to {to}",
                 self.name(replica)
             ),
-            Change::Shortened { replica, from, to, by_restart: false } => {
+            Change::Shortened { replica, how: Shortening::DiskLost, .. } => {
+                format!("{} restarted on an empty disk, without any record of {name}", self.name(replica))
+            }
+            Change::Shortened { replica, from, to, how: Shortening::Truncation } => {
                 format!("{} truncated its log of {name} from offset {from} to {to}", self.name(replica))
             }
             Change::Deleted { replica, .. } => format!("{} deleted its log of {name}", self.name(replica)),
@@ -87,6 +98,9 @@ impl Teller<'_> {
                 Event::Controllers { elected: Some((id, epoch)), .. } if is_own(id) => {
                     format!("{} became the active controller in epoch {epoch}", self.name(*id))
                 }
+                Event::Observed { process, observation: Observation::ControllerBegin { epoch } } if is_own(process) => {
+                    format!("{} became the active controller in epoch {epoch}", self.name(*process))
+                }
                 Event::Controllers { active, .. } if active.is_empty() && is_only_cluster => {
                     "no controller was active any more".to_owned()
                 }
@@ -103,7 +117,7 @@ impl Teller<'_> {
                 Event::Observed {
                     process,
                     observation: Observation::QuorumRole { role: QuorumRole::Resigned, .. },
-                } if is_own(process) => {
+                } if is_own(process) && !self.history.has_just_started(*process, line.at) => {
                     format!("{} resigned as leader of the controller quorum", self.name(*process))
                 }
                 Event::Voters { voters } if is_only_cluster => {
@@ -118,6 +132,25 @@ impl Teller<'_> {
             beats.push(Beat::new(line.at, role, clause));
         }
         latest(beats)
+    }
+
+    /// Returns the last election of a controller or a ZooKeeper leader, after a loss of the quorum.
+    pub(super) fn last_election(&self, period: &RangeInclusive<Instant>) -> Option<Beat> {
+        let deployment = &self.history.deployment;
+        self.outline.timeline.iter().rev().filter(|line| period.contains(&line.at)).find_map(|line| {
+            let winner = match line.event {
+                Event::Controllers { elected: Some((winner, _)), .. }
+                | Event::Observed { process: winner, observation: Observation::ControllerBegin { .. } } => {
+                    deployment.process(winner).filter(|process| matches!(process.kind, ProcessKind::Controller { .. }))
+                }
+                Event::Observed { process, observation: Observation::ZkRole { role: ZkRole::Leading, .. } } => {
+                    deployment.process(process)
+                }
+                _ => None,
+            };
+            let winner = winner.filter(|process| process.cluster == self.subject.cluster)?;
+            Some(Beat::new(line.at, Role::Link, format!("the quorum was back, with {} as its leader", winner.name)))
+        })
     }
 
     /// Returns the first exit of each server that ended by itself, and a later one for the same reason.

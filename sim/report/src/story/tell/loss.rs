@@ -6,10 +6,14 @@ use faultline_types::options::OptionValue as _;
 use faultline_types::time::{Instant, Span};
 
 use super::Teller;
+use crate::report::incidents::Incident;
 use crate::story::draft::{Beat, Role};
 use crate::story::logs::Exposure;
-use crate::story::partition::{Change, PartitionHistory};
+use crate::story::partition::{Change, PartitionHistory, Shortening};
 use crate::story::track::whole_ms;
+
+/// Time after a fault in which a follower may still wait for its connection or its fetch backoff.
+const AFTERMATH: Span = Span::from_secs(5);
 
 impl Teller<'_> {
     /// Returns `None` if no change of leader lost the records, as when a marker hides them.
@@ -21,7 +25,7 @@ impl Teller<'_> {
         let acknowledged = Vec::from_iter(branch.acknowledged(first, end).iter().map(|(_, at)| *at));
         let noticed = since_lost(partition, &lost)?;
         let (elected, leader, epoch, leo) = partition.events.iter().rev().find_map(|(at, change)| match *change {
-            Change::Elected { leader, epoch, leo } if whole_ms(*at) <= noticed => Some((*at, leader, epoch, leo)),
+            Change::Elected { leader, epoch, leo, .. } if whole_ms(*at) <= noticed => Some((*at, leader, epoch, leo)),
             _ => None,
         })?;
         let (name, old, new) = (&partition.name, self.name(branch.leader), self.name(leader));
@@ -31,12 +35,12 @@ impl Teller<'_> {
         let began = *acknowledged.iter().min()?;
         let mut beats = Vec::new();
 
-        let standings = Vec::from_iter(partition.standings(began));
-        if standings.iter().any(|(id, standing)| *id == leader && !standing.is_in_sync) {
-            let shrunk =
-                partition.events.iter().rfind(|(at, it)| *at <= began && matches!(it, Change::IsrShrunk { .. }));
-            beats.extend(shrunk.map(|(at, it)| Beat::new(*at, Role::Link, self.change(partition, *at, it))));
-        }
+        let last_early = early.iter().max().copied().unwrap_or(began);
+        let is_short = partition.standings(last_early).any(|(_, standing)| !standing.is_in_sync);
+        let is_shrink =
+            |(at, change): &&(Instant, Change)| *at <= last_early && matches!(change, Change::IsrShrunk { .. });
+        let shrunk = partition.events.iter().rfind(is_shrink).filter(|_| is_short);
+        beats.extend(shrunk.map(|(at, change)| Beat::new(*at, Role::Link, self.change(partition, *at, change))));
 
         // The new leader may have had the records, and have lost them in a crash or a truncation.
         let shortened = partition.events.iter().rfind(|(at, change)| {
@@ -46,7 +50,13 @@ impl Teller<'_> {
         beats.extend(shortened.map(|(at, change)| Beat::new(*at, Role::Link, self.change(partition, *at, change))));
         if let Some(&last) = early.iter().max() {
             let records = many(early.len() as u64, "record");
-            let lacking = if shortened.is_none() { format!(" that {new} did not have") } else { String::new() };
+            let lacking = match shortened {
+                None => format!(" that {new} did not have"),
+                Some((_, Change::Shortened { how: Shortening::Unflushed, .. })) => {
+                    format!(" that {new} had not flushed")
+                }
+                Some(_) => String::new(),
+            };
             let clause = format!("{}{old} had acknowledged {records} of {name}{lacking}", with_acks(last));
             beats.push(Beat::new(last, Role::Link, clause));
         }
@@ -55,6 +65,8 @@ impl Teller<'_> {
             ", although it was not in the ISR (unclean.leader.election.enable=true)"
         } else if loss.causes.contains(&CauseId::ManualElection) {
             ", although it was not in the ISR"
+        } else if shortened.is_some() {
+            ", since the controller did not know that its log had shrunk"
         } else {
             ""
         };
@@ -72,7 +84,12 @@ impl Teller<'_> {
 
         beats.push(self.last_copy(partition, &lost, elected.max(*acknowledged.iter().max()?)));
         let causes = self.subject.causes.iter().filter(|cause| loss.causes.contains(&cause.id));
-        beats.extend(self.faults(&Vec::from_iter(causes), elected));
+        let mut faults = self.faults(&Vec::from_iter(causes), elected);
+        // A cause blames the faults of the election. Those that kept a follower behind are as necessary.
+        let since = shrunk.map_or(began, |(at, _)| *at);
+        let is_recent = |incident: &&Incident| incident.began <= since && since.since(incident.ended()) <= AFTERMATH;
+        faults.extend(self.outline.incidents.iter().filter(is_recent).map(|incident| self.fault(incident)));
+        beats.extend(faults);
         Some(beats)
     }
 

@@ -55,7 +55,14 @@ pub(super) fn beats(history: &History<'_>, index: usize) -> Vec<Beat> {
         Plot::SplitBrain => history.split_brains.opening(subject.cluster, before),
         _ => teller.opening(before),
     };
-    beats.extend(opening.map(|clause| Beat::new(before, Role::Context, clause)));
+    let is_undisturbed = outline.incidents.iter().all(|incident| incident.began > before);
+    let clause = match (opening, is_undisturbed) {
+        (Some(state), true) => format!("at first, {state}"),
+        (Some(state), false) => format!("after earlier faults, {state}"),
+        (None, true) => "at first, no fault was active".to_owned(),
+        (None, false) => return beats,
+    };
+    beats.push(Beat::new(before, Role::Context, clause));
     beats
 }
 
@@ -80,7 +87,7 @@ impl Teller<'_> {
             1 => "no other replica".to_owned(),
             _ => format!("{in_sync} of {all} replicas in sync{min_isr}"),
         };
-        Some(format!("at first, {leader} led {}, with {replicas}", partition.name))
+        Some(format!("{leader} led {}, with {replicas}", partition.name))
     }
 
     /// Returns the faults and the operator's steps that began by `until`: those that `causes` blame or, if they blame
@@ -108,7 +115,10 @@ impl Teller<'_> {
     fn fault(&self, incident: &Incident) -> Beat {
         let on_hosts = incident.scope.hosts.iter().flat_map(|host| self.history.deployment.on_host(*host));
         let processes = on_hosts.map(|process| process.id).chain(incident.scope.processes.iter().copied()).collect();
-        Beat { processes, ..Beat::new(incident.began, Role::Fault, incident.with_duration()) }
+        // The disk does not come back when the fault ends.
+        let is_final = matches!(incident.timed.fault, Fault::LoseDisk { .. });
+        let clause = if is_final { incident.text() } else { incident.with_duration() };
+        Beat { processes, ..Beat::new(incident.began, Role::Fault, clause) }
     }
 
     /// Returns the condition at the end of a cause's chain, as one clause; `None` if the cause is unknown.
@@ -197,7 +207,7 @@ impl Teller<'_> {
         events.extend(cause.and_then(|cause| self.condition(cause, cause.at.max(first))));
         beats.extend(events);
         let finding = &self.outline.result.findings()[0];
-        beats.push(Beat::new(end, Role::Outcome, format!("by the end of the run, {}", finding.text)));
+        beats.push(Beat::new(end, Role::Outcome, format!("the result: {}", finding.text)));
         beats
     }
 

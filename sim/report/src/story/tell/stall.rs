@@ -10,6 +10,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::Teller;
 use crate::released::words;
+use crate::report::incidents::Incident;
 use crate::story::draft::{Beat, Role};
 use crate::story::partition::Change;
 
@@ -80,17 +81,22 @@ impl Teller<'_> {
         let mut beats = self.faults(&blaming, *period.end());
         let blamed = Vec::from_iter(beats.iter().map(|beat| beat.at));
         beats.extend(causes.iter().filter_map(|cause| self.condition(cause, cause.at.max(*period.start()))));
+        // The main cause must outlast the events that follow from it.
+        if let Some(main) = beats.iter_mut().find(|beat| beat.role == Role::Link) {
+            main.role = Role::Cause;
+        }
 
         // The last of the blamed faults to end within the stall may be what ended it.
-        let incidents = self.outline.incidents.iter().filter(|it| blamed.contains(&self.fault(it).at));
-        let ends = incidents.filter(|it| it.ended() > it.began && period.contains(&it.ended()));
-        if let Some(incident) = ends.max_by_key(|it| it.ended()) {
-            let clause = if blamed.len() == 1 {
-                "the fault ended".to_owned()
-            } else {
-                format!("the fault ended in which {}", incident.clause)
+        let incidents = || self.outline.incidents.iter().filter(|it| blamed.contains(&self.fault(it).at));
+        let ends = incidents().filter(|it| it.ended() > it.began && period.contains(&it.ended()));
+        if let Some(at) = ends.map(Incident::ended).max() {
+            let clause = match (incidents().count(), incidents().all(|it| it.ended() <= at)) {
+                (1, _) => "the fault ended",
+                (_, true) => "the last of these faults ended",
+                (_, false) => "a fault ended while others continued",
             };
-            beats.push(Beat { at: incident.ended(), role: Role::Link, clause, ..self.fault(incident) });
+            let processes = incidents().filter(|it| it.ended() == at).flat_map(|it| self.fault(it).processes).collect();
+            beats.push(Beat { processes, ..Beat::new(at, Role::Link, clause.to_owned()) });
         }
 
         if let Some(partition) = self.partitions.first() {
@@ -102,7 +108,9 @@ impl Teller<'_> {
             }
         }
         if causes.iter().any(|cause| cause.id == CauseId::NoQuorum) {
+            // The first event shows the quorum's loss, and the last election its return.
             beats.extend(self.control_plane(period, Role::Context).into_iter().take(1));
+            beats.extend(self.last_election(period));
         }
         beats
     }
