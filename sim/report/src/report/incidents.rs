@@ -8,9 +8,9 @@ use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::Event;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
-use faultline_scenario::fault::{Fault, HostSelector, Mode, Ports, ProcessSelector};
+use faultline_scenario::fault::{Fault, HostSelector, Mode, ProcessSelector};
 use faultline_scenario::schedule::Timed;
-use faultline_types::id::{FaultId, HostId};
+use faultline_types::id::{FaultId, HostId, Port};
 use faultline_types::observation::{FaultScope, Observation};
 use faultline_types::time::{Instant, Span};
 
@@ -195,9 +195,13 @@ impl Wording<'_> {
         };
 
         let were = |count| if count == 1 { "was" } else { "were" };
-        let has_ports = fault.route().is_some_and(|route| route.ports != Ports::default());
+        let mut ports = BTreeSet::new();
+        if let Some(route) = fault.route() {
+            ports.extend(route.ports.src.iter().chain(&route.ports.dst));
+        }
+        let ports = Vec::from_iter(ports.into_iter().map(|port: &Port| format!("port {port}")));
         Some(match fault {
-            Fault::Cut { .. } if has_ports => format!("{link} blocked some ports"),
+            Fault::Cut { .. } if !ports.is_empty() => format!("{link} blocked {}", names(ports, "port")),
             Fault::Cut { mode: Mode::Refuse | Mode::NewOnly, .. }
             | Fault::Partition { mode: Mode::Refuse | Mode::NewOnly, .. } => format!("{link} blocked new connections"),
             Fault::Cut { .. } | Fault::Partition { .. } | Fault::LinkDown { .. } | Fault::RouteLost { .. } => {

@@ -109,8 +109,10 @@ impl Teller<'_> {
         }
         if causes.iter().any(|cause| cause.id == CauseId::NoQuorum) {
             // The first event shows the quorum's loss, and the last election its return.
-            beats.extend(self.control_plane(period, Role::Context).into_iter().take(1));
-            beats.extend(self.last_election(period));
+            let election = self.last_election(period);
+            let first = self.control_plane(period, Role::Context).into_iter().next();
+            beats.extend(first.filter(|first| election.as_ref().is_none_or(|election| first.at < election.at)));
+            beats.extend(election);
         }
         beats
     }
