@@ -104,7 +104,7 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
         let name = &plan.scenario.name;
         let headline = result.headline();
         return Err(Failure::Input(format!(
-            "{name} (seed {}) passes ({headline}): there is nothing to explain",
+            "{name} (seed {}) passes ({headline}): there is nothing to explain, but `{page}` shows the run",
             plan.seeds
         )));
     }

@@ -77,6 +77,15 @@ fn a_loss_is_told_with_the_fault_that_shrank_the_isr() {
     let run =
         [&["three-zones", "--set", "min.insync.replicas=1", "--kafka-version", "3.6.2"][..], &faults, &LIGHT].concat();
     assert_tells(&run, "data-loss", &["cut off", "shrank to broker1 alone", "empty disk", "were lost"]);
+
+    // Here the ISR shrinks only after the last acknowledgement.
+    let faults = ["--fault", "cut broker1 broker2,broker3 for 60s", "--fault", "lose-disk broker1 at 65s for 10s"];
+    let run = [&["three-zones", "--kafka-version", "3.6.2"][..], &faults, &LIGHT].concat();
+    assert_tells(
+        &run,
+        "data-loss",
+        &["With acks=all", "cut off", "shrank to broker1 alone", "empty disk", "were lost"],
+    );
 }
 
 #[test]
@@ -89,6 +98,30 @@ fn a_stall_is_told_with_its_cause_and_its_end() {
     );
     let run = ["mirror-wan-cut", "--partitions", "2", "--rate", "10"];
     assert_tells(&run, "read-outage", &["cut off", "had not copied", "had lagged"]);
+}
+
+#[test]
+fn a_stall_names_the_fault_whose_end_ended_it() {
+    let faults = ["--fault", "stop broker2 for 80s", "--fault", "stop broker3 at 20s for 60s"];
+    let run = [&["three-zones"][..], &faults, &LIGHT].concat();
+    assert_tells(&run, "write-outage", &["Only 1 of 3", "The fault in which broker3 was stopped ended", "resumed"]);
+}
+
+#[test]
+fn an_lso_stall_is_told_with_the_open_transaction_alone() {
+    let fault = ["--fault", "kill producer-zone-a-1 at 10500ms for 100s"];
+    let run = [&["three-zones", "--set", "transactions=true"][..], &fault, &LIGHT].concat();
+    let phrases = ["was killed", "had an open transaction", "had timed out", "ABORT marker", "moved on"];
+    let scene = assert_tells(&run, "lso-stall", &phrases);
+    assert!(!sentences(&scene).concat().contains("COMMIT"), "{}", scene["steps"]);
+}
+
+#[test]
+fn the_session_of_a_paused_broker_is_shown_as_expired() {
+    let dir = test_dir();
+    let run = ["report", "-o", "run.html", "stretch-cluster", "--fault", "pause broker3 for 40s"];
+    sim(dir.path(), &[&run[..], &LIGHT].concat());
+    assert!(std::fs::read_to_string(dir.path().join("run.html")).unwrap().contains("unaware of its session"));
 }
 
 #[test]

@@ -65,7 +65,7 @@ struct Member {
     controls: Option<i32>,
     role: Option<(ZkRole, u32)>,
     quorum_role: Option<(QuorumRole, i32)>,
-    /// Its ZooKeeper session, and whether it is disconnected from it.
+    /// Its ZooKeeper session, and whether ZooKeeper has expired that.
     zookeeper: Option<(SessionId, bool)>,
     /// Its part in a migration, such as `dual write`; empty outside one.
     phase: &'static str,
@@ -219,6 +219,7 @@ impl Processes {
             Observation::Down { .. } => {
                 (member.is_up, member.is_paused, member.controls, member.role) = (false, false, None, None);
                 (member.quorum_role, member.tasks, member.claims, member.has_returned) = Default::default();
+                member.zookeeper = None;
                 member.count_leaders(at, 0);
                 member.session.set(at, "none", String::new());
             }
@@ -247,14 +248,19 @@ impl Processes {
             }
             Observation::Metric { metric: Metric::LeaderCount, value, .. } => return member.count_leaders(at, *value),
             Observation::ZkSessionExpiring { session, .. } => {
-                let is_unaware = |it: &&mut Member| it.cluster == cluster && it.zookeeper == Some((*session, true));
+                // A paused owner has not even noticed that it is disconnected.
+                let is_unaware = |it: &&mut Member| it.cluster == cluster && it.zookeeper == Some((*session, false));
                 for owner in self.members.iter_mut().filter(is_unaware).filter(|owner| owner.is_up) {
+                    owner.zookeeper = Some((*session, true));
                     owner.session.set(at, "disconnected", "unaware of its session's expiry".to_owned());
                 }
                 return;
             }
             Observation::ZkClient { state, session } => {
-                member.zookeeper = Some((*session, *state == ZkClientState::Disconnected));
+                if *state == ZkClientState::Disconnected && member.zookeeper == Some((*session, true)) {
+                    return;
+                }
+                member.zookeeper = Some((*session, *state == ZkClientState::Expired));
                 let word = match state {
                     ZkClientState::Connected => "connected",
                     ZkClientState::Disconnected => "disconnected",

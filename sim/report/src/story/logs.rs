@@ -166,6 +166,8 @@ impl Logs {
         let in_sync = followers().filter(|(id, _)| is_in_sync(**id)).map(|(_, log)| newest.common_end(log)).min();
         // The only replica of a partition is as safe as its user wants it to be.
         let safe = in_sync.or_else(|| followers().map(|(_, log)| newest.common_end(log)).max()).unwrap_or(newest.end);
+        // The leader itself may have restarted with a shorter log.
+        let safe = self.replicas.get(&leader).map_or(safe, |log| safe.min(newest.common_end(log)));
         // A log that began in the middle never had the branches before that.
         let log_start = log_start.max(newest.parts.first().map_or(0, |(start, _)| *start));
 
@@ -222,6 +224,15 @@ mod tests {
             assert_eq!(exposed(&logs, B), [((3, 5), true)]);
             assert_eq!(logs.replicas[&A].common_end(&logs.replicas[&B]), 3);
         }
+    }
+
+    #[test]
+    fn records_are_at_risk_once_the_last_replica_in_sync_has_dropped_them() {
+        let mut logs = diverging();
+        let newest = logs.replicas[&A].clone();
+        logs.replicas.get_mut(&A).unwrap().truncate(1);
+        let all = logs.exposures((A, &newest), |id| id == A, 0);
+        assert_eq!(Vec::from_iter(all.iter().map(|it| (it.offsets, it.is_lost))), [((1, 5), false)]);
     }
 
     #[test]

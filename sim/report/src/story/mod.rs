@@ -64,6 +64,7 @@ impl History<'_> {
             Plot::Loss(_) => ("data-loss", "Data loss"),
             Plot::WriteStall(_) => ("write-outage", "Write outage"),
             Plot::ReadStall(_) => ("read-outage", "Read outage"),
+            Plot::LsoStall(_) => ("lso-stall", "Open transaction"),
             Plot::SplitBrain => ("split-brain", "Split brain"),
             Plot::Failover => ("failover", "Failover"),
             Plot::Finding => ("finding", "Events"),

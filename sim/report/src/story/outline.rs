@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::consumption::{Activity, outage_of};
-use faultline_analysis::impact::{Cause, CauseId, ReadStall, Reader, RecordLoss, Symptom, WriteStall};
+use faultline_analysis::impact::{Cause, CauseId, LsoStall, ReadStall, Reader, RecordLoss, Symptom, WriteStall};
 use faultline_analysis::released;
 use faultline_analysis::timeline::builder::Line;
 use faultline_invariants::{Family, Invariant, Violation};
@@ -66,6 +66,7 @@ pub(super) enum Plot {
     Loss(RecordLoss),
     WriteStall(WriteStall),
     ReadStall(ReadStall),
+    LsoStall(LsoStall),
     SplitBrain,
     Failover,
     /// Any other finding.
@@ -137,17 +138,21 @@ impl Subject {
             (is_long && is_named(cluster_of(stall), stall.partition), stall.duration())
         });
         let read_stall = impact.read_stalls.iter().rev().max_by_key(|stall| outage_of(stall));
-        let mut subject = match (symptom, loss, write_stall, read_stall) {
+        let lso_stall = impact.transactions.lso_stalls.iter().rev().max_by_key(|stall| stall.duration());
+        let mut subject = match (symptom, loss, write_stall, read_stall, lso_stall) {
             (Some(Symptom::SplitBrain), ..) if impact.split_brain > Span::ZERO => {
                 Self::of_split_brain(scenario, result)
             }
             (Some(Symptom::LostRecords), Some(loss), ..) => {
                 Self::new(Plot::Loss(loss.clone()), loss.cluster, scenario).with_partition(loss.partition)
             }
-            (Some(Symptom::WriteOutage), _, Some(stall), _) => {
+            (Some(Symptom::WriteOutage), _, Some(stall), ..) => {
                 Self::new(Plot::WriteStall(stall.clone()), cluster_of(stall), scenario).with_partition(stall.partition)
             }
-            (Some(Symptom::ConsumerDelay), .., Some(stall)) => Self::of_read_stall(stall, scenario),
+            (Some(Symptom::ConsumerDelay), .., Some(stall), _) => Self::of_read_stall(stall, scenario),
+            (Some(Symptom::LsoStall), .., Some(stall)) => {
+                Self::new(Plot::LsoStall(stall.clone()), stall.cluster, scenario).with_partition(stall.partition)
+            }
             _ => {
                 let cluster = cause.as_ref().map_or(scenario.cluster_id, |cause| cause.cluster);
                 Self { words: named.clone(), ..Self::new(Plot::Finding, cluster, scenario) }
@@ -218,12 +223,16 @@ impl Subject {
     }
 
     fn follow_transaction(&mut self, scenario: &Scenario, result: &RunResult) {
-        let Some(trace) = &result.impact.transactions.trace else { return };
+        let (id, since) = match (&self.plot, &result.impact.transactions.trace) {
+            (Plot::LsoStall(stall), _) => (stall.transactional_id.clone(), stall.from),
+            (_, Some(trace)) => (trace.id.clone(), trace.steps.first().map_or(Instant::ZERO, |(at, _)| *at)),
+            (_, None) => return,
+        };
         // The decision is a record of this log, and its replicas show whether it was committed.
         if let Some(broker) = scenario.seen_from(self.cluster).cluster.kafka.brokers.first() {
-            let log = trace.id.partition(broker.config.transaction_state_log_num_partitions);
+            let log = id.partition(broker.config.transaction_state_log_num_partitions);
             self.partitions.push((self.cluster, log));
         }
-        self.transaction = Some((trace.id.clone(), trace.steps.first().map_or(Instant::ZERO, |(at, _)| *at)));
+        self.transaction = Some((id, since));
     }
 }

@@ -131,7 +131,12 @@ impl TransactionHistory {
         match batch.transaction.0 {
             Some(TxnPart::Data) => {
                 let first = self.open.entry(partition).or_insert(batch.base_offset);
-                self.panel.set(at, &place, None, format!("open since offset {first}"));
+                self.panel.set(
+                    at,
+                    &place,
+                    None,
+                    format!("open since offset {first}, which holds back the last stable offset"),
+                );
             }
             Some(TxnPart::Marker { outcome, .. }) => {
                 let marker = if outcome == Outcome::Commit { "COMMIT" } else { "ABORT" };

@@ -134,6 +134,27 @@ impl Teller<'_> {
         latest(beats)
     }
 
+    /// Returns the phrase that says how a broker lost its leaderships in a period; empty if the timeline does not show it.
+    pub(super) fn removal(&self, broker: ProcessId, period: &RangeInclusive<Instant>) -> String {
+        let deployment = self.history.deployment.seen_from(self.subject.cluster);
+        let is_only_cluster = self.history.scenario.others.is_empty();
+        let name = self.name(broker);
+        for line in self.outline.timeline.iter().rev().filter(|line| period.contains(&line.at)) {
+            match &line.event {
+                Event::SessionsExpiring { owners, .. } if owners.contains(&broker) => {
+                    return format!(", after the ZooKeeper session of {name} had expired");
+                }
+                Event::Fencing { fenced: true, brokers }
+                    if is_only_cluster && brokers.iter().any(|id| deployment.broker(*id) == Some(broker)) =>
+                {
+                    return format!(", after the controller had fenced {name}");
+                }
+                _ => {}
+            }
+        }
+        String::new()
+    }
+
     /// Returns the last election of a controller or a ZooKeeper leader, after a loss of the quorum.
     pub(super) fn last_election(&self, period: &RangeInclusive<Instant>) -> Option<Beat> {
         let deployment = &self.history.deployment;

@@ -35,19 +35,21 @@ impl Teller<'_> {
         let began = *acknowledged.iter().min()?;
         let mut beats = Vec::new();
 
-        let last_early = early.iter().max().copied().unwrap_or(began);
-        let is_short = partition.standings(last_early).any(|(_, standing)| !standing.is_in_sync);
-        let is_shrink =
-            |(at, change): &&(Instant, Change)| *at <= last_early && matches!(change, Change::IsrShrunk { .. });
-        let shrunk = partition.events.iter().rfind(is_shrink).filter(|_| is_short);
-        beats.extend(shrunk.map(|(at, change)| Beat::new(*at, Role::Link, self.change(partition, *at, change))));
-
         // The new leader may have had the records, and have lost them in a crash or a truncation.
         let shortened = partition.events.iter().rfind(|(at, change)| {
             (began..=elected).contains(at)
                 && matches!(*change, Change::Shortened { replica, from, to, .. } if replica == leader && from > first && to < end)
         });
         beats.extend(shortened.map(|(at, change)| Beat::new(*at, Role::Link, self.change(partition, *at, change))));
+
+        // The ISR matters until the records were acknowledged or, if the new leader had them, until it dropped them.
+        let decisive = shortened.map_or(early.iter().max().copied().unwrap_or(began), |(at, _)| *at);
+        let is_short = partition.standings(decisive).any(|(_, standing)| !standing.is_in_sync);
+        let is_shrink =
+            |(at, change): &&(Instant, Change)| *at <= decisive && matches!(change, Change::IsrShrunk { .. });
+        let shrunk = partition.events.iter().rfind(is_shrink).filter(|_| is_short);
+        beats.extend(shrunk.map(|(at, change)| Beat::new(*at, Role::Link, self.change(partition, *at, change))));
+
         if let Some(&last) = early.iter().max() {
             let records = many(early.len() as u64, "record");
             let lacking = match shortened {
@@ -70,6 +72,7 @@ impl Teller<'_> {
         } else {
             ""
         };
+        let how = if how.is_empty() { self.removal(branch.leader, &(began..=elected)) } else { how.to_owned() };
         let without = if early.is_empty() { format!("at offset {leo}") } else { "without those records".to_owned() };
         beats.push(Beat::new(elected, Role::Link, format!("{new} became leader in epoch {epoch} {without}{how}")));
         if let Some(&last) = late.iter().max() {

@@ -42,6 +42,7 @@ pub(super) fn beats(history: &History<'_>, index: usize) -> Vec<Beat> {
         Plot::Loss(loss) => teller.loss(loss),
         Plot::WriteStall(stall) => Some(teller.write_stall(stall)),
         Plot::ReadStall(stall) => Some(teller.read_stall(stall)),
+        Plot::LsoStall(stall) => Some(teller.lso_stall(stall)),
         Plot::SplitBrain => teller.split_brain(),
         Plot::Failover => teller.failover(),
         Plot::Finding => None,

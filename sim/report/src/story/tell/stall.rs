@@ -3,14 +3,13 @@
 use std::ops::RangeInclusive;
 
 use faultline_analysis::impact::consumption::{Activity, outage_of};
-use faultline_analysis::impact::{Cause, CauseId, ReadStall, WriteStall};
+use faultline_analysis::impact::{Cause, CauseId, LsoStall, ReadStall, WriteStall};
 use faultline_analysis::released;
 use faultline_analysis::timeline::about;
 use faultline_types::time::{Instant, Span};
 
 use super::Teller;
 use crate::released::words;
-use crate::report::incidents::Incident;
 use crate::story::draft::{Beat, Role};
 use crate::story::partition::Change;
 
@@ -63,6 +62,29 @@ impl Teller<'_> {
         beats
     }
 
+    pub(super) fn lso_stall(&self, stall: &LsoStall) -> Vec<Beat> {
+        let (partition, offset) = (self.partition_name(), stall.offset);
+        let cause = self.subject.causes.iter().find(|cause| cause.id == stall.cause);
+        let mut beats = self.faults(&Vec::from_iter(cause), stall.until);
+        let opened = format!(
+            "{} had an open transaction at offset {offset} of {partition}, which the last stable offset could not pass",
+            self.name(stall.producer)
+        );
+        beats.push(Beat::new(stall.from, Role::Cause, opened));
+        beats.extend(self.coordination(&(stall.from..=stall.until)));
+        let length = about(stall.duration());
+        let outcome = match stall.resumed {
+            true => {
+                format!("the last stable offset moved on, after it had blocked read_committed consumers for {length}")
+            }
+            false => {
+                format!("the last stable offset had blocked read_committed consumers for {length}, and never moved on")
+            }
+        };
+        beats.push(Beat::new(stall.until, Role::Outcome, outcome));
+        beats
+    }
+
     fn partition_name(&self) -> &str {
         self.partitions.first().map_or("a partition", |partition| &partition.name)
     }
@@ -89,14 +111,15 @@ impl Teller<'_> {
         // The last of the blamed faults to end within the stall may be what ended it.
         let incidents = || self.outline.incidents.iter().filter(|it| blamed.contains(&self.fault(it).at));
         let ends = incidents().filter(|it| it.ended() > it.began && period.contains(&it.ended()));
-        if let Some(at) = ends.map(Incident::ended).max() {
+        if let Some(last) = ends.max_by_key(|it| it.ended()) {
+            let at = last.ended();
             let clause = match (incidents().count(), incidents().all(|it| it.ended() <= at)) {
-                (1, _) => "the fault ended",
-                (_, true) => "the last of these faults ended",
-                (_, false) => "a fault ended while others continued",
+                (1, _) => "the fault ended".to_owned(),
+                (_, true) => "the last of these faults ended".to_owned(),
+                (_, false) => format!("the fault in which {} ended", last.text()),
             };
             let processes = incidents().filter(|it| it.ended() == at).flat_map(|it| self.fault(it).processes).collect();
-            beats.push(Beat { processes, ..Beat::new(at, Role::Link, clause.to_owned()) });
+            beats.push(Beat { processes, ..Beat::new(at, Role::Link, clause) });
         }
 
         if let Some(partition) = self.partitions.first() {
