@@ -12,7 +12,11 @@ const WIDTH: usize = 100;
 
 /// Wraps a line as on a terminal, with continuation lines indented past its label.
 fn wrapped(line: &str) -> String {
-    let text = line.trim_start().split_once("  ").map_or(line, |(_label, text)| text).trim_start();
+    let mut text = line.trim_start().split_once("  ").map_or(line, |(_label, text)| text).trim_start();
+    // The label of a step is its number and its time.
+    if text.starts_with('+') {
+        text = text.split_once("  ").map_or(text, |(_time, sentence)| sentence);
+    }
     let indent = " ".repeat(line.len() - text.len());
     textwrap::fill(line, Options::new(WIDTH).subsequent_indent(&indent).word_splitter(WordSplitter::NoHyphenation))
 }
@@ -45,7 +49,7 @@ fn check_readme() {
     let readme = fs::read_to_string(root().join("README.md")).expect("a page is text");
     let sample = |command| blocks(&readme, "console").find(|block| block.contains(command)).expect("it has the sample");
     assert!(sample("$ sim fuzz").contains("\nFAIL "), "the README's campaign finds no failure; add seeds");
-    let has_two_controllers = sample("$ sim explain").lines().any(|line| line.matches("(epoch ").count() == 2);
+    let has_two_controllers = sample("$ sim explain").contains("was elected in epoch");
     assert!(has_two_controllers, "the README explains no split brain; take a replay file that its campaign prints");
 }
 

@@ -51,6 +51,7 @@ pub(crate) fn build(root: &Path, site: &Path) -> Result<()> {
 }
 
 /// Adds a link to the repository, if a GitHub workflow builds the site. Otherwise its address is unknown.
+#[expect(clippy::disallowed_methods, reason = "the site's links do not affect a run")]
 fn link_to_source(index: &Path) -> Result<()> {
     if let (Ok(server), Ok(repository)) = (env::var("GITHUB_SERVER_URL"), env::var("GITHUB_REPOSITORY")) {
         let link = format!(r#"<a href="{server}/{repository}" target="_blank" class="optional">Source</a>"#);
