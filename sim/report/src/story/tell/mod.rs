@@ -167,7 +167,7 @@ impl Teller<'_> {
 
         let label = violation.law.label();
         let mut outcome = Beat::new(violation.at, Role::Outcome, format!("{statement}, which violates {label}"));
-        // Process 0 stands in if no process is responsible.
+        // A violation names process 0 if no process is responsible.
         if violation.process != ProcessId(0) {
             outcome.processes.push(violation.process);
         }
