@@ -13,11 +13,11 @@ use crate::common::{assert_exit, errors, sim, test_dir, write};
 const SECOND: u64 = 1_000_000_000;
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
 /// Observations that the figures depend on. Others are skipped unparsed.
-const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded log_deleted leader_begin poll \
-                     first_position position_reset subscribe up down pause resume active_controller fault_begin fault_end last_read \
-                     transaction step_end";
+const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded log_deleted log_start leader_begin \
+                     poll first_position position_reset subscribe up down pause resume active_controller fault_begin \
+                     fault_end last_read transaction step_end";
 /// The scenarios that are checked outside a sweep. They exercise every metric, both modes, mirrors and transactions.
-const SAMPLE: [&str; 9] = [
+const SAMPLE: [&str; 10] = [
     "acks-1-loss",
     "unclean-election-loss",
     "wan-cut-two-controllers",
@@ -27,6 +27,7 @@ const SAMPLE: [&str; 9] = [
     "consumer-blind-to-truncation",
     "linear-offset-translation",
     "expired-under-way",
+    "divergence-below-log-start",
 ];
 const METRICS: [&str; 6] =
     ["write_outage_ns", "lost_records", "failed_sends", "duplicates", "skipped_records", "split_brain_ns"];
@@ -239,7 +240,8 @@ impl Run {
     fn final_logs(&self) -> BTreeMap<Partition, Log> {
         let mut logs: BTreeMap<(Partition, usize), Log> = BTreeMap::new();
         let mut leaders: BTreeMap<Partition, (u64, usize)> = BTreeMap::new();
-        for event in self.of(&["append", "truncate", "log_loaded", "log_deleted", "leader_begin"]) {
+        let mut log_starts: BTreeMap<Partition, u64> = BTreeMap::new();
+        for event in self.of(&["append", "truncate", "log_loaded", "log_deleted", "log_start", "leader_begin"]) {
             let partition = event.partition();
             let replica = (event.partition(), event.process);
             let end = match event.kind.as_str() {
@@ -247,6 +249,11 @@ impl Run {
                 "truncate" => event.get("to"),
                 "log_loaded" => event.get("leo"),
                 "log_deleted" => 0,
+                "log_start" => {
+                    let log_start = log_starts.entry(partition).or_default();
+                    *log_start = event.get("log_start").max(*log_start);
+                    continue;
+                }
                 _ => {
                     if leaders.get(&partition).is_none_or(|(epoch, _)| *epoch <= event.get("leader_epoch")) {
                         leaders.insert(partition, (event.get("leader_epoch"), event.process));
@@ -254,7 +261,8 @@ impl Run {
                     continue;
                 }
             };
-            if event.what["reason"] == "full" {
+            let has_expired = event.kind == "truncate" && log_starts.get(&partition).is_some_and(|start| end <= *start);
+            if event.what["reason"] == "full" || has_expired {
                 // The replica restarts from the leader's log start offset, because retention has deleted the earlier
                 // records.
                 let deleted = leaders.get(&partition).and_then(|(_, leader)| logs.get(&(partition, *leader))).cloned();
@@ -409,6 +417,17 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
     assert!(effects.is_sorted_by_key(rank), "{label}: the worst effect is not first in {summary:#}");
     assert_eq!((&summary["status"], &summary["headline"]), (&effects[0]["status"], &effects[0]["text"]), "{label}");
     let states = |id: &str| effects.iter().any(|effect| effect["id"] == id);
+    // A cause is listed once, so that of a stall which violates an invariant is filed under the violation.
+    let symptoms = |cause: &Value| {
+        let is_of_stall =
+            run.lines("write_stall").any(|it| it["resumed"] == false && list(&it["causes"]).contains(&cause["id"]));
+        let mut symptoms = vec![cause["explains"].clone()];
+        if cause["explains"] == "violation" && is_of_stall {
+            symptoms.push(json!("write_outage"));
+        }
+        symptoms
+    };
+    let explained: Vec<Value> = list(&summary["causes"]).iter().flat_map(symptoms).collect();
     for (metric, failure_text, success_text, symptom) in [
         (
             "write_outage_ns",
@@ -425,8 +444,7 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
         let happened = number(&summary[metric]) > 0;
         assert_eq!(failure_text.iter().any(|id| states(id)), happened, "{label}: {metric} in {summary:#}");
         assert!(!(happened && success_text.is_some_and(states)), "{label}: {metric} is denied in {summary:#}");
-        let is_explained =
-            symptom.is_none_or(|it| list(&summary["causes"]).iter().any(|cause| cause["explains"] == it));
+        let is_explained = symptom.is_none_or(|it| explained.contains(&json!(it)));
         assert!(!happened || is_explained, "{label}: {metric} has no cause in {summary:#}");
     }
     assert_eq!(states("not-recovered") || states("stopped"), summary["recovered"] == false, "{label}: {summary:#}");

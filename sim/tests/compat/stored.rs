@@ -70,7 +70,8 @@ impl Recording<'_> {
         let verdict = report.lines().rev().nth(1).unwrap();
         assert_eq!(verdict.starts_with("FAIL"), self.violation.is_some(), "{report}");
         assert_eq!(self.directory.read("page.html").contains(&format!("check out {}", self.commit)), !self.is_same);
-        if verdict.starts_with("PASS") {
+        // A run that passes is still explained if clients waited long, as they do in this one.
+        if verdict.starts_with("PASS") && self.file != "steps.flt" {
             assert_has(&self.sim("explain", "--jobs 1", 2), &["nothing to explain"]);
         } else {
             assert_has(&self.sim("explain", "--jobs 1", status), &[verdict.split_once("  ").unwrap().1]);
