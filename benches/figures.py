@@ -557,7 +557,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sim", type=Path, help="the program to measure, such as target/dist/sim")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
-    parser.add_argument("--within", type=int, default=4096, metavar="N", help="schedules per search (default: 4096)")
+    parser.add_argument("--within", type=int, default=1024, metavar="N", help="schedules per search (default: 1024)")
     parser.add_argument("--quick", action="store_true", help="test this script: tiny sizes, written to target/figures")
     arguments = parser.parse_args()
     root = REPOSITORY / "target/figures" if arguments.quick else REPOSITORY
