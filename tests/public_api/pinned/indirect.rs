@@ -1,6 +1,18 @@
-// @generated from f5854cfa by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
 
 use crate::any;
+fn faultline_analysis__impact__consumption__MirrorProgress() {
+    use faultline_analysis::impact::consumption::MirrorProgress as It;
+    fields!(It { workers: Vec<models::id::ProcessId>, has_started: bool, stalls: Vec<replay::impact::ReadStall>, late: Vec<(models::time::Instant, models::time::Instant)>, pauses: Vec<(models::time::Instant, models::time::Instant)>, unmirrored: u64, groups: std::collections::BTreeMap<models::id::Group, faultline_analysis::impact::consumption::TranslatedGroup> });
+    all_fields!("faultline_analysis::impact::consumption::MirrorProgress", It { workers: _, has_started: _, stalls: _, late: _, pauses: _, unmirrored: _, groups: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_analysis::impact::consumption::MirrorProgress>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_analysis__impact__consumption__TranslatedGroup() {
+    use faultline_analysis::impact::consumption::TranslatedGroup as It;
+    fields!(It { without_sync: models::time::Span, largest_lag: u64 });
+    all_fields!("faultline_analysis::impact::consumption::TranslatedGroup", It { without_sync: _, largest_lag: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_analysis::impact::consumption::TranslatedGroup>) -> Box<impl ?Sized + Clone + Copy + Send + Sync + Unpin + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
 fn faultline_analysis__impact__served__Finding() {
     use faultline_analysis::impact::served::Finding as It;
     fields!(It { kind: faultline_analysis::impact::served::FindingKind, degrades: bool, clients: Vec<String>, group: Option<models::id::Group>, records: Option<u64>, text: String, cause: replay::impact::Cause });
@@ -134,21 +146,27 @@ fn faultline_report__page__Row() {
     all_fields!("faultline_report::page::Row", It { label: _, collapsed: _, items: _ }, It { ..any() });
     { fn pin(it: Box<faultline_report::page::Row>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
+fn faultline_report__report__failover__Failover() {
+    use faultline_report::report::failover::Failover as It;
+    fields!(It { mirror: usize, at: models::time::Instant, disaster: models::time::Instant, unmirrored: u64, rpo: models::time::Span, rto: Option<models::time::Span>, failback: Option<(models::time::Instant, Option<models::time::Span>)> });
+    all_fields!("faultline_report::report::failover::Failover", It { mirror: _, at: _, disaster: _, unmirrored: _, rpo: _, rto: _, failback: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_report::report::failover::Failover>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
 fn faultline_report__report__gates__Gates() {
     use faultline_report::report::gates::Gates as It;
     fields!(It { limits: sim::report::limits::Limits, max_read_outage: Option<models::time::Span>, max_duplicates: Option<u64>, max_lag: Option<u64>, fail_on_split_brain: bool, fail_on_no_recovery: bool, allowed_bugs: models::defect::Defects });
     all_fields!("faultline_report::report::gates::Gates", It { limits: _, max_read_outage: _, max_duplicates: _, max_lag: _, fail_on_split_brain: _, fail_on_no_recovery: _, allowed_bugs: _ }, It { ..any() });
+    let _: fn(&faultline_report::report::gates::Gates, &sim::report::answer::Answer) -> bool = <faultline_report::report::gates::Gates>::have_measured;
+    let _: fn(&faultline_report::report::gates::Gates, &mut sim::run::Finished, &mut sim::report::answer::Answer) = <faultline_report::report::gates::Gates>::apply;
+    let _: fn(&faultline_report::report::gates::Gates, &mut sim::report::answer::Answer) = <faultline_report::report::gates::Gates>::enforce;
+    let _: fn(&faultline_report::report::gates::Gates, &faultline_analysis::impact::served::Review, &mut sim::report::answer::Answer) = <faultline_report::report::gates::Gates>::enforce_lag;
     let _: fn(&faultline_report::report::gates::Gates) -> bool = <faultline_report::report::gates::Gates>::is_any;
     let _: fn(&faultline_report::report::gates::Gates) -> bool = <faultline_report::report::gates::Gates>::allows_bugs;
     let _: fn(&faultline_report::report::gates::Gates) -> Vec<String> = <faultline_report::report::gates::Gates>::flags;
-    let _: fn(&faultline_report::report::gates::Gates, &sim::report::answer::Answer) -> bool = <faultline_report::report::gates::Gates>::have_measured;
     let _: fn(&faultline_report::report::gates::Gates, &faultline_report::report::scorecard::MoreMetrics) -> bool = <faultline_report::report::gates::Gates>::apply_to;
     let _: fn(&faultline_report::report::gates::Gates, &sim::report::answer::Metrics, &faultline_report::report::scorecard::MoreMetrics) -> Vec<(&'static str, String)> = <faultline_report::report::gates::Gates>::exceeded;
     let _: fn(&faultline_report::report::gates::Gates, &sim::report::answer::Metrics, &faultline_report::report::scorecard::MoreMetrics) -> Option<(&'static str, String)> = <faultline_report::report::gates::Gates>::first_failure;
     let _: fn(&faultline_report::report::gates::Gates, &mut replay::record::Outcome, &sim::report::answer::Metrics, &faultline_report::report::scorecard::MoreMetrics) = <faultline_report::report::gates::Gates>::record;
-    let _: fn(&faultline_report::report::gates::Gates, &mut sim::run::Finished, &mut sim::report::answer::Answer) = <faultline_report::report::gates::Gates>::apply;
-    let _: fn(&faultline_report::report::gates::Gates, &mut sim::report::answer::Answer) = <faultline_report::report::gates::Gates>::enforce;
-    let _: fn(&faultline_report::report::gates::Gates, &faultline_analysis::impact::served::Review, &mut sim::report::answer::Answer) = <faultline_report::report::gates::Gates>::enforce_lag;
     let _: fn(&faultline_report::report::gates::Gates, sim::report::answer::Status) -> bool = <faultline_report::report::gates::Gates>::rejects;
     { fn pin(it: Box<faultline_report::report::gates::Gates>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + replay::subject::Subject<Error = std::convert::Infallible> + serde::Serialize + std::convert::From<sim::report::limits::Limits> + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_report::report::gates::Gates>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
@@ -163,8 +181,8 @@ fn faultline_report__report__marks__Mark() {
 }
 fn faultline_report__report__marks__Marks() {
     use faultline_report::report::marks::Marks as It;
-    let _: fn(u64, bool) -> faultline_report::report::marks::Marks = <faultline_report::report::marks::Marks>::new;
     let _: fn(&sim::report::answer::Answer) -> faultline_report::report::marks::Marks = <faultline_report::report::marks::Marks>::of;
+    let _: fn(u64, bool) -> faultline_report::report::marks::Marks = <faultline_report::report::marks::Marks>::new;
     { fn pin<'a>(a0: (impl std::iter::IntoIterator<Item = &'a faultline_report::report::marks::Marks>)) -> faultline_report::report::marks::Marks { <faultline_report::report::marks::Marks>::union(a0) } }
     { fn pin<'a>(a0: (impl std::iter::IntoIterator<Item = &'a faultline_report::report::marks::Marks>), a1: &str) -> String { <faultline_report::report::marks::Marks>::counted(a0, a1) } }
     let _: fn(&faultline_report::report::marks::Marks) -> bool = <faultline_report::report::marks::Marks>::is_empty;
@@ -200,10 +218,10 @@ fn faultline_report__rerun__allowance__Allowance() {
     fields!(It::Granted { 0: Vec<faultline_report::rerun::allowance::KnownBug> });
     fields!(It::Refused { reason: String, hidden: Option<String> });
     all_variants!("faultline_report::rerun::allowance::Allowance", It::Granted(_), It::Refused { reason: _, hidden: _ });
+    let _: fn(&faultline_report::rerun::allowance::Allowance, &mut sim::report::answer::Answer) = <faultline_report::rerun::allowance::Allowance>::apply;
     let _: fn(&sim::plan::Plan, &faultline_report::report::gates::Gates) -> faultline_report::rerun::allowance::Allowance = <faultline_report::rerun::allowance::Allowance>::of;
     let _: for<'this> fn(&'this faultline_report::rerun::allowance::Allowance) -> &'this [faultline_report::rerun::allowance::KnownBug] = <faultline_report::rerun::allowance::Allowance>::bugs;
     let _: for<'this> fn(&'this faultline_report::rerun::allowance::Allowance) -> Option<&'this str> = <faultline_report::rerun::allowance::Allowance>::refusal;
-    let _: fn(&faultline_report::rerun::allowance::Allowance, &mut sim::report::answer::Answer) = <faultline_report::rerun::allowance::Allowance>::apply;
     { fn pin(it: Box<faultline_report::rerun::allowance::Allowance>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_report::rerun::allowance::Allowance>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
 }
@@ -214,6 +232,48 @@ fn faultline_report__rerun__allowance__KnownBug() {
     let _: fn(&faultline_report::rerun::allowance::KnownBug) -> String = <faultline_report::rerun::allowance::KnownBug>::text;
     { fn pin(it: Box<faultline_report::rerun::allowance::KnownBug>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::cmp::Ord + std::cmp::PartialOrd + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_report::rerun::allowance::KnownBug>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_report__result__Finding() {
+    use faultline_report::result::Finding as It;
+    fields!(It { kind: faultline_report::result::Kind, status: sim::report::answer::Status, text: String });
+    all_fields!("faultline_report::result::Finding", It { kind: _, status: _, text: _ }, It { ..any() });
+    { fn pin(a0: faultline_report::result::Kind, a1: (impl std::convert::Into<String>)) -> faultline_report::result::Finding { <faultline_report::result::Finding>::new(a0, a1) } }
+    let _: fn(&faultline_report::result::Finding) -> bool = <faultline_report::result::Finding>::is_deniable;
+    { fn pin(it: Box<faultline_report::result::Finding>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_report__result__Kind() {
+    use faultline_report::result::Kind as It;
+    fields!(It::Other { 0: &'static str });
+    all_variants!("faultline_report::result::Kind", It::Invariant, It::Expectation, It::Limit, It::IncompleteHistory, It::UntestedFaults, It::UnobservedControllers, It::UnobservedLogs, It::Unobservable, It::MissedFaults, It::NoClients, It::RejectedConnections, It::Stopped, It::LostRecords, It::SkippedRecords, It::LostMetadata, It::LostOffsets, It::BrokenTransactions, It::NotRecovered, It::WriteOutage, It::NoProducer, It::BlockedSends, It::SlowWrites, It::FailedSends, It::Duplicates, It::Availability, It::ConsumerDelay, It::CommitOutage, It::MirrorLag, It::StuckCheckpoints, It::SlowReads, It::UnreadRecords, It::FinalLag, It::LsoStall, It::BlockedTransactions, It::UnknownTransactions, It::AbortedTransactions, It::FatalProducerError, It::ApplicationStopped, It::SplitBrain, It::MetadataStall, It::ZooKeeperOutage, It::NoController, It::FailedRebalances, It::ClientDowntime, It::FailedStep, It::SkippedSteps, It::ImpairedPartitions, It::OpenReassignments, It::ClientDown, It::SilentProducer, It::StoppedConsumer, It::StalledConsumer, It::ExpiredRecords, It::SkippedStart, It::NoCommits, It::SingleBootstrap, It::InterruptedWrites, It::GuestOperations, It::GuestExits, It::GuestsRan, It::NoRecords, It::NoOutage, It::NoLoss, It::NoMirrorLag, It::TransactionsCommitted, It::StepsDone, It::Recovered, It::Other(_));
+    has_type!(<faultline_report::result::Kind>::ALL, &'static [faultline_report::result::Kind]);
+    let _: fn(faultline_report::result::Kind) -> &'static str = <faultline_report::result::Kind>::id;
+    let _: fn(&'static str) -> faultline_report::result::Kind = <faultline_report::result::Kind>::named;
+    let _: fn(faultline_report::result::Kind) -> &'static str = <faultline_report::result::Kind>::description;
+    let _: fn(faultline_report::result::Kind) -> Option<models::time::Span> = <faultline_report::result::Kind>::limit;
+    let _: fn(faultline_report::result::Kind) -> Option<replay::impact::Symptom> = <faultline_report::result::Kind>::symptom;
+    { fn pin(it: Box<faultline_report::result::Kind>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_report__result__RunResult() {
+    use faultline_report::result::RunResult as It;
+    fields!(It { causes: Vec<replay::impact::Cause>, minor_causes: Vec<replay::impact::Cause>, bugs: Vec<models::defect::Defect>, fixes: Vec<String>, rerun_notes: Vec<String>, not_simulated: Vec<String>, recovery: Option<models::time::Span>, impact: replay::impact::Impact, mirrors: Vec<faultline_analysis::impact::consumption::MirrorProgress>, failover: Option<faultline_report::report::failover::Failover>, review: faultline_analysis::impact::served::Review, topics: replay::timeline::topics::TopicNames, guests: Option<sim::report::guest_metrics::GuestMetrics> });
+    let _: fn(&scenarios::Scenario, &sim::run::Finished, replay::impact::Recorder) -> faultline_report::result::RunResult = <faultline_report::result::RunResult>::new;
+    let _: fn(sim::run::Run) -> (sim::run::Finished, faultline_report::result::RunResult) = <faultline_report::result::RunResult>::of_run;
+    let _: fn(&faultline_report::result::RunResult) -> sim::report::answer::Status = <faultline_report::result::RunResult>::status;
+    let _: for<'this> fn(&'this faultline_report::result::RunResult) -> &'this str = <faultline_report::result::RunResult>::headline;
+    let _: for<'this> fn(&'this faultline_report::result::RunResult) -> &'this [faultline_report::result::Finding] = <faultline_report::result::RunResult>::findings;
+    { fn pin<'this>(a0: &'this faultline_report::result::RunResult) -> (impl std::iter::Iterator<Item = (&'this faultline_report::result::Finding, &'this str)>) { <faultline_report::result::RunResult>::statements(a0) } }
+    let _: fn(&faultline_report::result::RunResult) -> faultline_report::report::scorecard::Scorecard = <faultline_report::result::RunResult>::scorecard;
+    let _: for<'this> fn(&'this faultline_report::result::RunResult) -> &'this faultline_report::report::gates::Gates = <faultline_report::result::RunResult>::gates;
+    let _: for<'this> fn(&'this faultline_report::result::RunResult) -> &'this [faultline_report::rerun::allowance::KnownBug] = <faultline_report::result::RunResult>::allowed_bugs;
+    let _: for<'this> fn(&'this faultline_report::result::RunResult) -> &'this [(&'static str, String)] = <faultline_report::result::RunResult>::missed_gates;
+    let _: fn(&mut faultline_report::result::RunResult, &faultline_report::report::gates::Gates) = <faultline_report::result::RunResult>::enforce;
+    let _: fn(&mut faultline_report::result::RunResult, &faultline_report::report::gates::Gates, &mut sim::run::Finished) = <faultline_report::result::RunResult>::apply;
+    { fn pin(a0: &mut faultline_report::result::RunResult, a1: (impl std::ops::Fn(&str) -> bool)) { <faultline_report::result::RunResult>::deny(a0, a1) } }
+    { fn pin(a0: &mut faultline_report::result::RunResult, a1: (impl std::iter::IntoIterator<Item = String>), a2: usize) { <faultline_report::result::RunResult>::add_untested_faults(a0, a1, a2) } }
+    let _: fn(&mut faultline_report::result::RunResult, String) = <faultline_report::result::RunResult>::fail_as_incomplete;
+    let _: fn(&mut faultline_report::result::RunResult, faultline_report::result::Finding) = <faultline_report::result::RunResult>::add_unobserved;
+    { fn pin(it: Box<faultline_report::result::RunResult>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin(it: Box<sim::report::answer::Answer>) -> Box<impl ?Sized + std::convert::From<faultline_report::result::RunResult>> { it } }
 }
 fn faultline_run__guests__Launcher() {
     { fn pin<T: faultline_run::guests::Launcher>(it: T) -> impl std::fmt::Debug + Send + Sync { it } }
@@ -471,6 +531,35 @@ fn faultline_types__kafka__cleanup__messages__TimestampSearch() {
     { fn pin(it: Box<faultline_types::kafka::cleanup::messages::TimestampSearch>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_types::kafka::cleanup::messages::TimestampSearch>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
 }
+fn faultline_types__kafka__constraints__Constraints() {
+    use faultline_types::kafka::constraints::Constraints as It;
+    fields!(It { replicas: Vec<faultline_types::kafka::constraints::RackCount>, observers: Vec<faultline_types::kafka::constraints::RackCount>, promotion: faultline_types::kafka::constraints::Promotion });
+    all_fields!("faultline_types::kafka::constraints::Constraints", It { replicas: _, observers: _, promotion: _ }, It { ..any() });
+    let _: fn(&str) -> std::result::Result<faultline_types::kafka::constraints::Constraints, String> = <faultline_types::kafka::constraints::Constraints>::parse;
+    let _: fn(usize, usize, faultline_types::kafka::constraints::Promotion) -> faultline_types::kafka::constraints::Constraints = <faultline_types::kafka::constraints::Constraints>::of_counts;
+    let _: fn(&faultline_types::kafka::constraints::Constraints) -> String = <faultline_types::kafka::constraints::Constraints>::to_json;
+    let _: fn(&faultline_types::kafka::constraints::Constraints) -> usize = <faultline_types::kafka::constraints::Constraints>::synchronous_count;
+    let _: fn(&faultline_types::kafka::constraints::Constraints) -> usize = <faultline_types::kafka::constraints::Constraints>::observer_count;
+    let _: fn(&faultline_types::kafka::constraints::Constraints) -> usize = <faultline_types::kafka::constraints::Constraints>::factor;
+    { fn pin<'a>(a0: &faultline_types::kafka::constraints::Constraints, a1: &'a [models::id::BrokerId]) -> &'a [models::id::BrokerId] { let _: fn(&faultline_types::kafka::constraints::Constraints, &'a [models::id::BrokerId]) -> &'a [models::id::BrokerId] = <faultline_types::kafka::constraints::Constraints>::observers_of; <faultline_types::kafka::constraints::Constraints>::observers_of(a0, a1) } }
+    let _: fn(&faultline_types::kafka::constraints::Constraints, usize, bool) -> usize = <faultline_types::kafka::constraints::Constraints>::isr_target;
+    let _: fn(&faultline_types::kafka::constraints::Constraints, &[(models::id::BrokerId, Option<&str>)], usize) -> Option<Vec<models::id::BrokerId>> = <faultline_types::kafka::constraints::Constraints>::place;
+    { fn pin(it: Box<faultline_types::kafka::constraints::Constraints>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_types__kafka__constraints__Promotion() {
+    use faultline_types::kafka::constraints::Promotion as It;
+    all_variants!("faultline_types::kafka::constraints::Promotion", It::UnderMinIsr, It::UnderReplicated, It::LeaderIsObserver);
+    has_type!(<faultline_types::kafka::constraints::Promotion>::ALL, [faultline_types::kafka::constraints::Promotion; 3]);
+    { const fn pin(a0: faultline_types::kafka::constraints::Promotion) -> &'static str { let _: fn(faultline_types::kafka::constraints::Promotion) -> &'static str = <faultline_types::kafka::constraints::Promotion>::word; <faultline_types::kafka::constraints::Promotion>::word(a0) } }
+    { const fn pin(a0: faultline_types::kafka::constraints::Promotion, a1: usize, a2: usize, a3: bool) -> usize { let _: fn(faultline_types::kafka::constraints::Promotion, usize, usize, bool) -> usize = <faultline_types::kafka::constraints::Promotion>::target; <faultline_types::kafka::constraints::Promotion>::target(a0, a1, a2, a3) } }
+    { fn pin(it: Box<faultline_types::kafka::constraints::Promotion>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + std::cmp::Ord + std::cmp::PartialOrd + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_types__kafka__constraints__RackCount() {
+    use faultline_types::kafka::constraints::RackCount as It;
+    fields!(It { count: u16, rack: Option<String> });
+    all_fields!("faultline_types::kafka::constraints::RackCount", It { count: _, rack: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_types::kafka::constraints::RackCount>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
 fn faultline_types__kafka__dynamic_config__DynamicConfigs() {
     use faultline_types::kafka::dynamic_config::DynamicConfigs as It;
     let _: fn(&faultline_types::kafka::dynamic_config::DynamicConfigs) -> bool = <faultline_types::kafka::dynamic_config::DynamicConfigs>::is_empty;
@@ -605,6 +694,58 @@ fn faultline_types__kafka__migration__NodeMode() {
     all_variants!("faultline_types::kafka::migration::NodeMode", It::ZooKeeper, It::Migrating, It::Kraft);
     { fn pin(it: Box<faultline_types::kafka::migration::NodeMode>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_types::kafka::migration::NodeMode>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__kafka__start__Backlog() {
+    use faultline_types::kafka::start::Backlog as It;
+    fields!(It::Bytes { 0: u64 });
+    all_variants!("faultline_types::kafka::start::Backlog", It::Bytes(_), It::Stuck);
+    { fn pin(it: Box<faultline_types::kafka::start::Backlog>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::start::Backlog>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__kafka__start__GroupStart() {
+    use faultline_types::kafka::start::GroupStart as It;
+    fields!(It { lag: u64, is_stopped: bool });
+    all_fields!("faultline_types::kafka::start::GroupStart", It { lag: _, is_stopped: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_types::kafka::start::GroupStart>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::start::GroupStart>) -> Box<impl ?Sized + serde::Deserialize<'de>> where faultline_types::kafka::start::GroupStart: std::default::Default { it } }
+}
+fn faultline_types__kafka__start__PartitionPreset() {
+    use faultline_types::kafka::start::PartitionPreset as It;
+    fields!(It { isr: Vec<models::id::BrokerId>, eligible: Vec<models::id::BrokerId>, behind: std::collections::BTreeMap<models::id::BrokerId, faultline_types::kafka::start::Backlog>, size: u64 });
+    all_fields!("faultline_types::kafka::start::PartitionPreset", It { isr: _, eligible: _, behind: _, size: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_types::kafka::start::PartitionPreset>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_types__kafka__start__PartitionStart() {
+    use faultline_types::kafka::start::PartitionStart as It;
+    fields!(It { leader: Option<models::id::BrokerId>, isr: Option<Vec<models::id::BrokerId>>, eligible: Vec<models::id::BrokerId>, moving_to: Vec<models::id::BrokerId>, size: u64, lag: std::collections::BTreeMap<models::id::BrokerId, u64> });
+    all_fields!("faultline_types::kafka::start::PartitionStart", It { leader: _, isr: _, eligible: _, moving_to: _, size: _, lag: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_types::kafka::start::PartitionStart>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::start::PartitionStart>) -> Box<impl ?Sized + serde::Deserialize<'de>> where faultline_types::kafka::start::PartitionStart: std::default::Default { it } }
+}
+fn faultline_types__kafka__start__Preset() {
+    use faultline_types::kafka::start::Preset as It;
+    let _: fn(faultline_types::kafka::start::PresetTables) -> faultline_types::kafka::start::Preset = <faultline_types::kafka::start::Preset>::new;
+    let _: for<'this> fn(&'this faultline_types::kafka::start::Preset, models::id::Topic) -> Option<&'this faultline_types::kafka::constraints::Constraints> = <faultline_types::kafka::start::Preset>::constraints;
+    { fn pin<'a>(a0: &faultline_types::kafka::start::Preset, a1: models::id::Topic, a2: &'a [models::id::BrokerId]) -> &'a [models::id::BrokerId] { let _: fn(&faultline_types::kafka::start::Preset, models::id::Topic, &'a [models::id::BrokerId]) -> &'a [models::id::BrokerId] = <faultline_types::kafka::start::Preset>::observers; <faultline_types::kafka::start::Preset>::observers(a0, a1, a2) } }
+    let _: fn(&faultline_types::kafka::start::Preset, models::id::Topic, usize) -> usize = <faultline_types::kafka::start::Preset>::synchronous_count;
+    let _: fn(&faultline_types::kafka::start::Preset, models::id::Topic, &[models::id::BrokerId]) -> Vec<models::id::BrokerId> = <faultline_types::kafka::start::Preset>::synchronous;
+    let _: for<'this> fn(&'this faultline_types::kafka::start::Preset, models::id::TopicPartition) -> Option<&'this faultline_types::kafka::start::PartitionPreset> = <faultline_types::kafka::start::Preset>::partition;
+    let _: fn(&faultline_types::kafka::start::Preset, models::id::TopicPartition, &[models::id::BrokerId], bool) -> Vec<models::id::BrokerId> = <faultline_types::kafka::start::Preset>::first_isr;
+    let _: fn(&faultline_types::kafka::start::Preset) -> Option<u64> = <faultline_types::kafka::start::Preset>::copy_rate;
+    { fn pin(it: Box<faultline_types::kafka::start::Preset>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_types__kafka__start__PresetTables() {
+    use faultline_types::kafka::start::PresetTables as It;
+    fields!(It { constraints: std::collections::BTreeMap<models::id::Topic, faultline_types::kafka::constraints::Constraints>, partitions: std::collections::BTreeMap<models::id::TopicPartition, faultline_types::kafka::start::PartitionPreset>, copy_rate: u64 });
+    all_fields!("faultline_types::kafka::start::PresetTables", It { constraints: _, partitions: _, copy_rate: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_types::kafka::start::PresetTables>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_types__kafka__start__StartState() {
+    use faultline_types::kafka::start::StartState as It;
+    fields!(It { stopped: std::collections::BTreeSet<models::id::BrokerId>, stopped_servers: std::collections::BTreeSet<models::id::Sid>, partitions: std::collections::BTreeMap<String, std::collections::BTreeMap<u16, faultline_types::kafka::start::PartitionStart>>, groups: std::collections::BTreeMap<String, faultline_types::kafka::start::GroupStart>, copy_rate: Option<u64> });
+    all_fields!("faultline_types::kafka::start::StartState", It { stopped: _, stopped_servers: _, partitions: _, groups: _, copy_rate: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_types::kafka::start::StartState>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::start::StartState>) -> Box<impl ?Sized + serde::Deserialize<'de>> where faultline_types::kafka::start::StartState: std::default::Default { it } }
 }
 fn faultline_types__kafka__tools__ActiveProducer() {
     use faultline_types::kafka::tools::ActiveProducer as It;

@@ -1,4 +1,4 @@
-// @generated from f5854cfa by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
 
 use crate::any;
 fn replay__base__is_path() {

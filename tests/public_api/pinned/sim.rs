@@ -1,4 +1,4 @@
-// @generated from f5854cfa by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
 
 use crate::any;
 fn sim__Check() {
@@ -2105,7 +2105,7 @@ fn sim__report__answer__Answer() {
     let _: fn(&mut sim::report::answer::Answer, &sim::report::limits::Limits) = <sim::report::answer::Answer>::enforce;
     let _: for<'this> fn(&'this sim::report::answer::Answer) -> &'this str = <sim::report::answer::Answer>::headline;
     let _: fn(&sim::report::answer::Answer) -> sim::report::answer::Metrics = <sim::report::answer::Answer>::metrics;
-    { fn pin(it: Box<sim::report::answer::Answer>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin(it: Box<sim::report::answer::Answer>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + std::convert::From<faultline_report::result::RunResult> + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
 fn sim__report__answer__Effect() {
     use sim::report::answer::Effect as It;
@@ -2131,6 +2131,7 @@ fn sim__report__answer__NamedCause() {
     fields!(It { id: String, text: String });
     all_fields!("sim::report::answer::NamedCause", It { id: _, text: _ }, It { ..any() });
     { fn pin(it: Box<sim::report::answer::NamedCause>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'block>(it: Box<sim::report::answer::NamedCause>) -> Box<impl ?Sized + std::convert::From<&'block replay::impact::Cause>> { it } }
     { fn pin<'de>(it: Box<sim::report::answer::NamedCause>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
 }
 fn sim__report__answer__Status() {
@@ -2227,11 +2228,11 @@ fn sim__report__invariants__table() {
 }
 fn sim__report__json__JsonLines() {
     use sim::report::json::JsonLines as It;
+    { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &sim::report::outcome::Report, a3: Option<&str>, a4: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &sim::report::outcome::Report, Option<&str>, u8) = <sim::report::json::JsonLines<W>>::report; <sim::report::json::JsonLines<W>>::report(a0, a1, a2, a3, a4) } }
     { fn pin<W: std::io::Write>(a0: W) -> sim::report::json::JsonLines<W> { let _: fn(W) -> sim::report::json::JsonLines<W> = <sim::report::json::JsonLines<W>>::new; <sim::report::json::JsonLines<W>>::new(a0) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &scenarios::Scenario, a2: &scenarios::deployment::Deployment, a3: scenarios::Seeds, a4: &scenarios::schedule::Schedule, a5: &[String]) { let _: fn(&mut sim::report::json::JsonLines<W>, &scenarios::Scenario, &scenarios::deployment::Deployment, scenarios::Seeds, &scenarios::schedule::Schedule, &[String]) = <sim::report::json::JsonLines<W>>::run; <sim::report::json::JsonLines<W>>::run(a0, a1, a2, a3, a4, a5) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &str, a2: &replay::timeline::figures::Summary, a3: &replay::verdict::checker::CheckResults) { let _: fn(&mut sim::report::json::JsonLines<W>, &str, &replay::timeline::figures::Summary, &replay::verdict::checker::CheckResults) = <sim::report::json::JsonLines<W>>::cluster; <sim::report::json::JsonLines<W>>::cluster(a0, a1, a2, a3) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &replay::verdict::mirrors::MirrorVerdict) { let _: fn(&mut sim::report::json::JsonLines<W>, &replay::verdict::mirrors::MirrorVerdict) = <sim::report::json::JsonLines<W>>::mirror; <sim::report::json::JsonLines<W>>::mirror(a0, a1) } }
-    { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &sim::report::outcome::Report, a3: Option<&str>, a4: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &sim::report::outcome::Report, Option<&str>, u8) = <sim::report::json::JsonLines<W>>::report; <sim::report::json::JsonLines<W>>::report(a0, a1, a2, a3, a4) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &replay::timeline::figures::Summary, a3: Option<&str>, a4: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &replay::timeline::figures::Summary, Option<&str>, u8) = <sim::report::json::JsonLines<W>>::end; <sim::report::json::JsonLines<W>>::end(a0, a1, a2, a3, a4) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &str, a3: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &str, u8) = <sim::report::json::JsonLines<W>>::not_reproducible; <sim::report::json::JsonLines<W>>::not_reproducible(a0, a1, a2, a3) } }
     { fn pin<W: std::io::Write>(a0: sim::report::json::JsonLines<W>) -> std::io::Result<()> { let _: fn(sim::report::json::JsonLines<W>) -> std::io::Result<()> = <sim::report::json::JsonLines<W>>::finish; <sim::report::json::JsonLines<W>>::finish(a0) } }
@@ -2278,9 +2279,9 @@ fn sim__report__outcome__Report() {
 }
 fn sim__report__outcome__Reporter() {
     use sim::report::outcome::Reporter as It;
+    let _: fn(sim::report::outcome::Reporter, &sim::run::Finished) -> sim::report::outcome::Report = <sim::report::outcome::Reporter>::finish;
     let _: fn(&scenarios::Scenario) -> sim::report::outcome::Reporter = <sim::report::outcome::Reporter>::new;
     let _: fn(sim::report::outcome::Reporter, &scenarios::schedule::Schedule) -> sim::report::outcome::Reporter = <sim::report::outcome::Reporter>::with_schedule;
-    let _: fn(sim::report::outcome::Reporter, &sim::run::Finished) -> sim::report::outcome::Report = <sim::report::outcome::Reporter>::finish;
     { fn pin(it: Box<sim::report::outcome::Reporter>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + sim::kernel::Observer + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
 fn sim__report__parts__Parts() {
