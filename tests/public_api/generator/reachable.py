@@ -129,11 +129,14 @@ def problems(workspace: Workspace, listed: list[str], tables: set[str], manual: 
                 found.append(f"{path} is internal, but an exported item leads to it")
                 continue
             expect_in_manual(path)
-            if not can_grow(item):
-                found.append(f"{path} cannot grow: it needs a private field or #[non_exhaustive]")
         for member in parts:
             if member.kind != "assoc_type" and not is_released(item, member):
                 expect_in_manual(f"{path}::{member.name}")
+
+    # A new row needs no documentation, but the next pin freezes the types behind it like any other.
+    for item in reach(workspace, lambda _owner, _member: True):
+        if released.keys().isdisjoint(paths(item)) and not can_grow(item):
+            found.append(f"{paths(item)[0]} cannot grow: it needs a private field or #[non_exhaustive]")
     return sorted(found)
 
 

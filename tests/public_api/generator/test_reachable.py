@@ -65,6 +65,19 @@ class Reachable(unittest.TestCase):
         self.assertEqual(found, new)
         self.assertEqual(self.check(inner, exports, " ".join(new)), [])
 
+    def test_the_types_behind_a_new_row_must_be_able_to_grow(self) -> None:
+        holder = "#[non_exhaustive] pub struct Holder { pub id: Id, pub marked: Marked }"
+        found = self.check(INNER.replace("/* row */", "Held(Holder, Closed)") + holder)
+        closed = ["inner::Closed cannot grow", "inner::Id cannot grow"]
+        self.assertEqual([problem.split(": ")[0] for problem in found], closed)
+
+    def test_the_type_of_a_new_field_of_an_open_struct_must_be_able_to_grow(self) -> None:
+        released = listing(document(INNER, FACADE))
+        changed = document(INNER.replace("pub jobs", "pub start: Option<Plain>, pub jobs"), FACADE)
+        found = problems(changed, released, {"facade::Runner"}, "")
+        self.assertEqual([problem.split(": ")[0] for problem in found], ["inner::Plain cannot grow"])
+        self.assertEqual(problems(changed, listing(changed), {"facade::Runner"}, ""), [])
+
     def test_a_new_type_must_be_able_to_grow(self) -> None:
         manual = "facade::Closed facade::Id Id::0 facade::Plain Plain::age"
         found = self.check(exports="pub use inner::{Closed, Id, Plain};", manual=manual)
