@@ -85,6 +85,18 @@ pub(crate) fn parse(
         .collect())
 }
 
+/// Returns the words of a fault that may name a topic. `leader-of topic-0-3` names `topic-0`.
+pub(crate) fn topic_candidates(body: &str) -> Vec<&str> {
+    let mut names = Vec::new();
+    for word in body.split(|letter: char| !letter.is_ascii_alphanumeric() && !"._-".contains(letter)) {
+        names.push(word);
+        if let Some((topic, _partition)) = word.rsplit_once('-') {
+            names.push(topic);
+        }
+    }
+    names
+}
+
 /// Replaces each `coordinator-of NAME`, since a scenario knows only the groups and ids of simulated clients.
 fn name_coordinators(value: &mut Value, coordinator: &dyn Fn(&str) -> Option<String>) -> Result<(), String> {
     match value {

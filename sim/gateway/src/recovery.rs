@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 
 use faultline_analysis::timeline::many;
 use faultline_run::run::live::{LiveRun, OPEN_ENDED};
-use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
+use faultline_types::id::{ClusterId, FaultId, ProcessId, TopicPartition};
 use faultline_types::kafka::metrics::Metric;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Span;
@@ -74,10 +74,11 @@ impl Health {
         }
     }
 
-    /// Checks the run that it has observed, whose clusters have `partitions` in all.
-    pub(crate) fn check(&self, live: &LiveRun, partitions: u64) -> Result<(), Unrecovered> {
+    /// Checks the run that it has observed, whose clusters have `partitions` in all. Faults below the id `first` are not
+    /// waited for.
+    pub(crate) fn check(&self, live: &LiveRun, partitions: u64, first: FaultId) -> Result<(), Unrecovered> {
         let wait = |why| Err(Unrecovered { why, retry_in: STEP });
-        if let Some(fault) = live.active_faults().find(|fault| fault.duration < OPEN_ENDED) {
+        if let Some(fault) = live.active_faults().find(|fault| fault.id >= first && fault.duration < OPEN_ENDED) {
             return wait(format!("fault {} has not ended", fault.id));
         }
         if live.active_faults().next().is_none() {
@@ -88,17 +89,32 @@ impl Health {
             }
         }
         let why = "an ISR is about to change, or a server to start or exit".to_owned();
-        self.next_change(live).map_or(Ok(()), |retry_in| Err(Unrecovered { why, retry_in }))
+        self.next_change(live, look_ahead(live, first)).map_or(Ok(()), |retry_in| Err(Unrecovered { why, retry_in }))
     }
 
-    /// Returns the time until the next change, if there is one within [`LOOK_AHEAD`].
-    fn next_change(&self, live: &LiveRun) -> Option<Span> {
+    /// Returns the time until the next change, if there is one within `horizon`.
+    fn next_change(&self, live: &LiveRun, horizon: Span) -> Option<Span> {
         let (mut run, mut future) = (live.run().clone(), self.clone());
         let now = run.now();
-        while future.changes == self.changes && run.now() < now + LOOK_AHEAD {
+        while future.changes == self.changes && run.now() + STEP <= now + horizon {
             let mut observe = |seen: &Observed| future.observe(seen);
             run.advance_to(run.now() + STEP, &mut observe, &mut |_| ControlFlow::Continue(()));
         }
         (future.changes != self.changes).then(|| run.now() - now)
     }
+}
+
+/// Returns the time for which nothing may change. It stops short of the next start or end of a fault below the id
+/// `first`, since a wait for those changes would use up that fault.
+fn look_ahead(live: &LiveRun, first: FaultId) -> Span {
+    let elapsed = live.run().now() - live.run().start();
+    let mut horizon = LOOK_AHEAD;
+    for fault in live.schedule().faults.iter().filter(|fault| fault.id < first) {
+        for edge in [fault.at, fault.end()] {
+            if edge > elapsed {
+                horizon = horizon.min((edge - elapsed).saturating_sub(STEP));
+            }
+        }
+    }
+    horizon
 }

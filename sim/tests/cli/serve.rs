@@ -1,78 +1,18 @@
 //! `sim serve` over real sockets on loopback. `tests/clients` has the runs with real Kafka clients.
 
-use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
+use std::io::{BufRead, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::Value;
 
+use crate::common::server::Server;
 use crate::common::{assert_contains, errors, sim, test_dir, text};
 
 /// ApiVersions version 0 with correlation id 7 and the client id `<b>`.
 const API_VERSIONS: &[u8] = b"\0\0\0\x0d\0\x12\0\0\0\0\0\x07\0\x03<b>";
 const PATIENCE: Duration = Duration::from_secs(60);
-
-struct Server {
-    child: Child,
-    output: BufReader<ChildStdout>,
-    addresses: Value,
-}
-
-impl Server {
-    fn start(dir: &Path, flags: &[&str]) -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-        command.current_dir(dir).args(["serve", "--no-faults", "--format", "json"]).args(flags);
-        Self::spawn(&mut command)
-    }
-
-    fn spawn(command: &mut Command) -> Self {
-        let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
-        let mut output = BufReader::new(child.stdout.take().unwrap());
-        let mut line = String::new();
-        output.read_line(&mut line).unwrap();
-        Self { child, output, addresses: serde_json::from_str(&line).unwrap() }
-    }
-
-    /// Returns the address of a broker for clients in London.
-    fn broker(&self, id: &str) -> SocketAddr {
-        self.addresses["sites"][0]["brokers"][id].as_str().unwrap().parse().unwrap()
-    }
-
-    /// Sends an HTTP request with additional header lines, and returns the status and the body.
-    fn request(&self, line: &str, headers: &str, body: &str) -> (u16, Value) {
-        let address = self.addresses["api"].as_str().unwrap().strip_prefix("http://").unwrap();
-        let host = if headers.contains("Host") { String::new() } else { format!("Host: {address}\r\n") };
-        let mut stream = TcpStream::connect(address).unwrap();
-        let length = body.len();
-        write!(stream, "{line} HTTP/1.1\r\n{host}{headers}Connection: close\r\nContent-Length: {length}\r\n\r\n{body}")
-            .unwrap();
-        let response = std::io::read_to_string(stream).unwrap();
-        (response[9..12].parse().unwrap(), serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap())
-    }
-
-    /// Waits until the API answers again, by which time the ports have followed an earlier request.
-    fn ok(&self, line: &str, body: &str) -> Value {
-        let (status, answer) = self.request(line, "", body);
-        assert_eq!((status, self.request("GET /status", "", "").0), (200, 200), "{answer}");
-        answer
-    }
-
-    /// Ends the session, and returns the exit status and the remaining lines.
-    fn stop(mut self) -> (Option<i32>, Vec<Value>) {
-        self.request("POST /stop", "", "");
-        let lines = (&mut self.output).lines().map(|line| serde_json::from_str(&line.unwrap()).unwrap()).collect();
-        (self.child.wait().unwrap().code(), lines)
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        // It has exited already, unless the test has failed.
-        let _ = self.child.kill().and_then(|()| self.child.wait());
-    }
-}
 
 fn connect(address: SocketAddr) -> TcpStream {
     let stream = TcpStream::connect_timeout(&address, PATIENCE).unwrap();
@@ -215,6 +155,56 @@ fn tests_on_a_shared_cluster_get_their_own_verdicts_and_no_invented_topics() {
 }
 
 #[test]
+fn a_fault_outlives_a_test_that_did_not_begin_it() {
+    let dir = test_dir();
+    let mut server = Server::fixture(dir.path(), &[]);
+    assert_answers(&connect(server.broker("1")));
+    // Its end is within the time that a wait for recovery looks ahead.
+    server.ok("POST /faults", r#"{"fault": "kill", "process": "broker3", "for": "55s"}"#);
+    for _ in 0..2 {
+        server.report("begin test");
+        server.ok("POST /faults", r#"{"fault": "pause", "process": "broker2"}"#);
+        server.report("passed test");
+        let faults = server.ok("GET /status", "")["faults"].take();
+        assert!(faults[0]["fault"] == 0 && faults[1].is_null(), "{faults}");
+    }
+
+    // Once its owner has healed it, the next test gets a recovered cluster.
+    server.ok("POST /heal?faults=0", "");
+    server.report("begin test");
+    server.ok("POST /recover?timeout=0s", "");
+}
+
+#[test]
+fn only_a_test_without_a_client_gets_a_warning() {
+    let dir = test_dir();
+    let mut server = Server::fixture(dir.path(), &["one-broker"]);
+    assert_contains(&server.report("passed without a client"), &["\nWARNING  No client connected"]);
+    assert!(!server.report("skipped test").contains("WARNING"));
+    let client = connect(server.broker("1"));
+    assert_answers(&client);
+    assert!(!server.report("passed with a client").contains("WARNING"));
+    assert!(!server.report("passed with an idle client").contains("WARNING"));
+
+    drop(client);
+    assert!((0..1_000).any(|_| server.ok("GET /status", "")["connections"] == 0));
+    assert_contains(&server.report("passed after the client has left"), &["WARNING"]);
+    writeln!(server.child.stdin.as_ref().unwrap(), "passed").unwrap();
+    assert_eq!(std::io::read_to_string(&mut server.output).unwrap(), "PASS  No invariant was violated.\n");
+}
+
+#[test]
+fn an_imported_cluster_lists_a_default_topic_once_it_is_named() {
+    let dir = test_dir();
+    let files = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compat/props");
+    let server = Server::start(dir.path(), &["--quiet", "--cluster", files]);
+    assert_eq!(server.ok("GET /status", "")["leaders"].to_string(), "{}");
+    server.ok("POST /faults", r#"{"fault": "pause", "process": "leader-of topic-0-0"}"#);
+    let leaders = server.ok("GET /status", "")["leaders"].take();
+    assert!(leaders["topic-0-9"].is_string() && leaders["topic-1-0"].is_null(), "{leaders}");
+}
+
+#[test]
 fn a_bad_frame_closes_only_its_own_connection() {
     let dir = test_dir();
     let server = Server::start(dir.path(), &[]);
@@ -329,7 +319,7 @@ fn bad_arguments_are_refused_before_anything_is_served() {
         (&["--topic", "orders:1:9"], "9 replicas need 9 brokers"),
         (&["--topic", "orders", "--topic", "orders"], "--topic: "),
         (&["--topic", "orders:cleanup.policy=never"], "cleanup.policy"),
-        (&["--fixture", "test", "--fixture-protocol", "3"], "this build supports up to 2"),
+        (&["--fixture", "test", "--fixture-protocol", "4"], "this build supports up to 3"),
         (&["--site", "londn"], "did you mean `london`?"),
         (&["--bind", "0.0.0.0"], "add --advertise"),
         (&["--port", &port], "cannot listen on 127.0.0.1:"),

@@ -1,5 +1,7 @@
 //! Helpers for the tests that run the `sim` binary.
 
+pub(crate) mod server;
+
 use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Output};

@@ -50,7 +50,11 @@ pub(super) fn serve(args: &ServeArgs, more: &MoreArgs, gates: &Gates) -> Result<
     let served = choose(args, more)?;
     let site = site(args, &served)?;
     let (options, credentials) = options(args, gates)?;
-    let server = Server::bind(&served, options).map_err(|error| Failure::Input(error.to_string()))?;
+    let mut server = Server::bind(&served, options).map_err(|error| Failure::Input(error.to_string()))?;
+    // The user has not asked for these topics, and an embedded broker would have none.
+    if (args.cluster.has_files() || is_plain_built_in(args, more)) && topics::are_unnamed(&served) {
+        server.unlist_topics();
+    }
     let addresses = server.addresses().clone();
     let fixture = Fixture::start(&more.test, args, gates)?;
     let mut console = Console { args, interrupted: signal::with_hangup()?, application: None, fixture, error: None };
@@ -100,12 +104,7 @@ fn choose(args: &ServeArgs, more: &MoreArgs) -> Result<Served, Failure> {
     }
     let mut served = scenario.for_applications(args.seed).map_err(Failure::Input)?;
     topics::add(&mut served.scenario, &more.topic, "--topic")?;
-    let is_imported = args.cluster.has_files();
-    let is_built_in = !is_imported && !args.scenario.as_ref().is_some_and(|name| Path::new(name).is_file());
-    if is_imported || is_built_in && more.test.is_plain() {
-        topics::remove_unnamed(&mut served);
-    }
-    if is_built_in && more.test.is_plain() && !chosen.words.iter().any(|word| word.contains(REBALANCE_DELAY)) {
+    if is_plain_built_in(args, more) && !chosen.words.iter().any(|word| word.contains(REBALANCE_DELAY)) {
         // Kafka's sample configuration, its containers and the embedded brokers all do the same.
         for broker in &mut served.scenario.cluster.kafka.brokers {
             broker.config.group_initial_rebalance_delay_ms = 0;
@@ -114,6 +113,12 @@ fn choose(args: &ServeArgs, more: &MoreArgs) -> Result<Served, Failure> {
     chosen.remarks.extend(served.remarks.iter().cloned());
     chosen.remarks.iter().filter(|_| !args.quiet).for_each(output::print_stderr);
     Ok(served)
+}
+
+/// Returns whether a built-in scenario takes the place of a test's embedded broker.
+fn is_plain_built_in(args: &ServeArgs, more: &MoreArgs) -> bool {
+    let is_file = args.scenario.as_ref().is_some_and(|name| Path::new(name).is_file());
+    more.test.is_plain() && !args.cluster.has_files() && !is_file
 }
 
 /// Returns the index of the command's site.

@@ -53,9 +53,7 @@ pub(crate) fn add(scenario: &mut Scenario, added: &[NewTopic], context: &str) ->
     crate::plan::read_back(scenario, context).map(drop)
 }
 
-/// Removes the topics that exist only for simulated clients, unless a fault or a mirror may need them.
-pub(super) fn remove_unnamed(Served { scenario, schedule, .. }: &mut Served) {
-    if scenario.workload.named_topics.is_empty() && schedule.faults.is_empty() && scenario.mirrors.is_empty() {
-        scenario.workload.topics = 0;
-    }
+/// Returns whether the topics exist only for simulated clients, and no scheduled fault or mirror may name them.
+pub(super) fn are_unnamed(Served { scenario, schedule, .. }: &Served) -> bool {
+    scenario.workload.named_topics.is_empty() && schedule.faults.is_empty() && scenario.mirrors.is_empty()
 }

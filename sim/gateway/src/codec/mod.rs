@@ -443,6 +443,21 @@ impl Codec {
         self.topics.name(topic)
     }
 
+    /// Leaves each of the scenario's topics out of listings until a request names it.
+    pub fn unlist_topics(&mut self) {
+        self.topics.unlist_initial();
+    }
+
+    /// Lists the topic of this name from now on, if there is one.
+    pub fn list_topic(&mut self, name: &str) {
+        self.topics.get(name);
+    }
+
+    /// Returns whether listings show a topic.
+    pub fn is_listed(&self, topic: Topic) -> bool {
+        self.topics.is_listed(topic)
+    }
+
     /// Returns the topic names that the scenario lacks, in the order of their numbers.
     pub fn added_topics(&self) -> &[String] {
         self.topics.added()

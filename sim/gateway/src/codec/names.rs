@@ -1,6 +1,7 @@
 //! The numbers by which the models know topics, and bytes that they need not read.
 
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::Scenario;
 use faultline_scenario::applications::topic_names;
@@ -26,6 +27,8 @@ pub(super) struct Topics {
     pub(super) incarnations: BTreeMap<Topic, TopicId>,
     /// Number of the scenario's topics.
     initial: usize,
+    /// The topics that no listing shows. Every request that names a topic looks it up, so the lookup takes it from here.
+    unlisted: RefCell<BTreeSet<Topic>>,
 }
 
 impl Topics {
@@ -40,16 +43,46 @@ impl Topics {
         let internal = INTERNAL.map(|topic| (topic.name(), topic));
         let copies = remote.iter().map(|(topic, name)| (name.clone(), *topic));
         let numbers = names.iter().cloned().zip((0..).map(Topic)).chain(internal).chain(copies).collect();
-        Self { initial: names.len(), names, remote, numbers, incarnations: BTreeMap::new() }
+        Self {
+            initial: names.len(),
+            names,
+            remote,
+            numbers,
+            incarnations: BTreeMap::new(),
+            unlisted: RefCell::default(),
+        }
+    }
+
+    /// Leaves each of the scenario's topics out of listings until its name is looked up.
+    pub(super) fn unlist_initial(&mut self) {
+        self.unlisted.get_mut().extend((0..self.initial as u16).map(Topic));
+    }
+
+    pub(super) fn is_listed(&self, topic: Topic) -> bool {
+        !self.unlisted.borrow().contains(&topic)
+    }
+
+    /// Frees the name of an unlisted topic, since a client that cannot see the topic must be able to create its own.
+    pub(super) fn free_if_unlisted(&mut self, name: &str) {
+        if let Some(&topic) = self.numbers.get(name)
+            && !self.is_listed(topic)
+        {
+            self.numbers.remove(name);
+            // Faults are parsed against all names, which must be distinct.
+            self.names[usize::from(topic.0)] = format!("{name}.replaced");
+        }
     }
 
     /// Returns whether clients can see a topic. Those that the scenario's mirrors keep for themselves have no payloads.
     pub(super) fn is_visible(&self, topic: Topic) -> bool {
-        topic.0 < Topic::MOST || topic.is_internal() || self.remote.contains_key(&topic)
+        self.is_listed(topic) && (topic.0 < Topic::MOST || topic.is_internal() || self.remote.contains_key(&topic))
     }
 
+    /// Returns the topic of this name, which is listed from now on.
     pub(super) fn get(&self, name: &str) -> Option<Topic> {
-        self.numbers.get(name).copied()
+        let topic = *self.numbers.get(name)?;
+        self.unlisted.borrow_mut().remove(&topic);
+        Some(topic)
     }
 
     /// Returns the name of a topic in a request, which has either that or an id (KIP-516).
@@ -103,12 +136,13 @@ impl Topics {
 
     /// Iterates over the topics that clients can read, with their names.
     pub(super) fn readable(&self) -> impl Iterator<Item = (Topic, &str)> {
-        self.numbers.iter().map(|(name, topic)| (*topic, name.as_str())).filter(|it| it.0 != Topic::TRANSACTION_STATE)
+        let all = self.numbers.iter().map(|(name, topic)| (*topic, name.as_str()));
+        all.filter(|(topic, _)| *topic != Topic::TRANSACTION_STATE && self.is_listed(*topic))
     }
 
-    /// Returns the number of names, which never falls.
+    /// Returns the number of listed names, which never falls.
     pub(super) fn count(&self) -> usize {
-        self.numbers.len()
+        self.names.len() + self.remote.len() + INTERNAL.len() - self.unlisted.borrow().len()
     }
 
     /// Returns the other topics whose metrics would have the same names (`Topic.hasCollision`).

@@ -139,6 +139,11 @@ impl Server {
         Ok(Self { session, listeners, api, addresses, options })
     }
 
+    /// Calls [`Session::unlist_topics`].
+    pub fn unlist_topics(&mut self) {
+        self.session.unlist_topics();
+    }
+
     /// Returns the addresses.
     pub fn addresses(&self) -> &Addresses {
         &self.addresses

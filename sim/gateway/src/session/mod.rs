@@ -59,6 +59,8 @@ pub struct Session {
     outgoing: Vec<(Socket, Outgoing)>,
     /// The wall clock at the end of the warm-up; `None` until the session has begun.
     origin: Option<Instant>,
+    /// The time of the latest frame, since the session began.
+    last_frame: Option<Span>,
     rejections: Rejections,
     refusals: refusals::Refusals,
     /// The connections whose oldest response waits for a change of topics.
@@ -111,6 +113,7 @@ impl Session {
             connections,
             outgoing,
             origin: None,
+            last_frame: None,
             rejections,
             refusals,
             delayed,
@@ -120,6 +123,11 @@ impl Session {
     /// Replaces the cluster ids, which are otherwise the same in every session.
     pub fn set_cluster_ids(&mut self, ids: impl IntoIterator<Item = String>) {
         self.watchers.all.iter_mut().zip(ids).for_each(|(cluster, id)| cluster.codec.cluster_id = id);
+    }
+
+    /// Leaves each of the first cluster's initial topics out of listings until a client or a fault names it.
+    pub fn unlist_topics(&mut self) {
+        self.watchers.all[0].codec.unlist_topics();
     }
 
     /// Begins the schedule, unless it has begun. `wall` is the real time in nanoseconds since 1970.
@@ -182,6 +190,7 @@ impl Session {
 
     /// Handles a frame without its length prefix. A bad frame closes its connection.
     pub fn on_frame(&mut self, socket: Socket, frame: Bytes) {
+        self.last_frame = Some(self.elapsed());
         if let Err(error) = self.try_frame(socket, frame) {
             self.reject(socket, &error.to_string());
         }
@@ -347,7 +356,12 @@ impl Session {
             let mut clusters = self.scenario().cluster_ids().zip(&self.watchers.all);
             clusters.find_map(|(id, it)| it.coordinator(&self.scenario().seen_from(id), name).map(str::to_owned))
         };
-        faults::parse(self.scenario(), topics, &coordinator, json, seed).map(|faults| self.inject(faults))
+        let faults = faults::parse(self.scenario(), topics, &coordinator, json, seed)?;
+
+        for name in faults::topic_candidates(&String::from_utf8_lossy(json)) {
+            self.watchers.all[0].codec.list_topic(name);
+        }
+        Ok(self.inject(faults))
     }
 
     /// Begins faults now, whatever their `at` says.
@@ -373,6 +387,21 @@ impl Session {
             || self.live.schedule().faults.iter().any(|fault| fault.at >= elapsed)
     }
 
+    /// Returns the id of the next fault. Those of all past, active and scheduled faults are lower.
+    pub fn next_fault_id(&self) -> FaultId {
+        FaultId(self.live.schedule().faults.len() as u32)
+    }
+
+    /// Returns the ids of the active faults.
+    pub fn active_faults(&self) -> BTreeSet<FaultId> {
+        self.live.active_faults().map(|fault| fault.id).collect()
+    }
+
+    /// Returns whether a client is connected, or has sent a request after `elapsed`.
+    pub fn has_clients_since(&self, elapsed: Span) -> bool {
+        self.last_frame >= Some(elapsed) || self.connections.values().any(|connection| connection.client.is_some())
+    }
+
     /// Returns the groups that have sent a heartbeat or a commit after `elapsed`.
     pub fn groups_active_since(&self, elapsed: Span) -> BTreeSet<Group> {
         let since = self.live.run().start() + elapsed;
@@ -382,6 +411,11 @@ impl Session {
     /// Ends all active faults, and returns their ids.
     pub fn heal(&mut self) -> Vec<FaultId> {
         self.live.heal(&mut self.watchers.observer())
+    }
+
+    /// Ends the active faults from the id `first` on.
+    pub fn heal_from(&mut self, first: FaultId) {
+        live::heal(&mut self.live, &|id| id >= first, &mut self.watchers.observer());
     }
 
     /// Ends the faults with these ids, which are separated by commas, and returns those that were active.
@@ -403,8 +437,16 @@ impl Session {
     /// # Errors
     /// They have not.
     pub fn check_recovery(&self) -> Result<(), Unrecovered> {
+        self.check_recovery_from(FaultId(0))
+    }
+
+    /// Like [`Self::check_recovery`], but does not wait for a fault below the id `first` to begin or end.
+    ///
+    /// # Errors
+    /// The clusters have not recovered.
+    pub fn check_recovery_from(&self, first: FaultId) -> Result<(), Unrecovered> {
         let partitions = self.watchers.all.iter().map(|it| it.timeline.leaders().count() as u64).sum();
-        self.watchers.health.check(&self.live, partitions)
+        self.watchers.health.check(&self.live, partitions, first)
     }
 
     /// Describes the session: its time, active faults, stored bytes and partition leaders.
@@ -412,7 +454,9 @@ impl Session {
         let fault = |it: &Timed| json!({"fault": it.id, "text": it.text(self.scenario()), "since_ns": it.at});
         let mut leaders = json!({});
         for Cluster { name, codec, timeline, .. } in &self.watchers.all {
-            for (id, leader) in timeline.leaders().filter(|(id, _)| !id.topic.is_internal()) {
+            for (id, leader) in
+                timeline.leaders().filter(|(id, _)| !id.topic.is_internal() && codec.is_listed(id.topic))
+            {
                 leaders[qualified(name, &format!("{}-{}", codec.topic_name(id.topic), id.partition))] = json!(leader);
             }
         }

@@ -19,6 +19,7 @@ mod runbooks;
 mod sasl;
 mod topics;
 mod transactions;
+mod unlisted;
 mod versions;
 
 use std::collections::BTreeMap;

@@ -51,6 +51,26 @@ func TestNoAcknowledgedOrderIsLost(t *testing.T) {
 	flush(t, producer)
 }
 
+func TestAFaultOutlivesATestThatDidNotBeginIt(t *testing.T) {
+	flags := []string{"--fault=kill broker1 at 0s for 1h", "--fail-on=fail"}
+	shared, err := faultline.Share(t.Name(), faultline.Options{Flags: flags})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"first", "second"} {
+		t.Run(name, func(t *testing.T) {
+			kafka := shared.Use(t)
+			kafka.Inject(map[string]any{"fault": "pause", "process": "broker2"})
+			if faults, _ := kafka.Request("GET", "/status", nil)["faults"].([]any); len(faults) != 2 {
+				t.Errorf("expected the cluster's fault and this test's, found %v", faults)
+			}
+		})
+	}
+	if err := shared.Close(); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestASharedClusterKeepsItsRecords(t *testing.T) {
 	shared, err := faultline.Share(t.Name(), faultline.Options{Scenario: "one-broker", Topics: []string{"orders"}})
 	if err != nil {

@@ -202,6 +202,7 @@ fn definition(
     codec.check_together(broker, any_topic, &edits, true)?;
     let properties =
         values.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect();
+    codec.topics.free_if_unlisted(&wanted.name);
     let topic = codec.reserve(&wanted.name, partitions)?;
     if !is_dry_run {
         codec.note_unsimulated(any_topic, &edits);

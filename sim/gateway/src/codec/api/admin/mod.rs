@@ -88,13 +88,15 @@ impl Codec {
         code(self.find(results, name, index).copied().unwrap_or(ErrorCode::UnknownTopicOrPartition))
     }
 
-    /// Groups items by the names of their topics.
+    /// Groups items by the names of their topics, and drops those of unlisted topics.
     fn by_topic<T>(
         &self,
         items: impl Iterator<Item = (TopicPartition, T)>,
     ) -> impl Iterator<Item = (TopicName, Vec<T>)> {
         let mut topics: BTreeMap<String, Vec<T>> = BTreeMap::new();
-        items.for_each(|(id, item)| topics.entry(self.topics.name(id.topic)).or_default().push(item));
+        for (id, item) in items.filter(|(id, _)| self.topics.is_listed(id.topic)) {
+            topics.entry(self.topics.name(id.topic)).or_default().push(item);
+        }
         topics.into_iter().map(|(name, items)| (text(name).into(), items))
     }
 }

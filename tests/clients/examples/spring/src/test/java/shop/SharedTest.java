@@ -10,6 +10,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -17,7 +18,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.kafka.core.KafkaTemplate;
 
-/** Tests that share a cluster, so that each repetition gets the next offset. */
+/** Tests that share a cluster, so that each repetition finds its records and faults. */
 class SharedTest {
   @Nested
   @FaultlineTest(scenario = "one-broker", scope = Scope.CLASS)
@@ -30,6 +31,20 @@ class SharedTest {
         long offset = producer.send(new ProducerRecord<>("orders", "a")).get().offset();
         assertEquals(test.getCurrentRepetition() - 1, offset);
       }
+    }
+  }
+
+  @Nested
+  @FaultlineTest(scope = Scope.CLASS, flags = "--fail-on=fail")
+  class WithoutBroker1 {
+    @BeforeAll
+    static void killBroker1(Cluster kafka) {
+      kafka.kill("broker1");
+    }
+
+    @RepeatedTest(2)
+    void theFaultOutlivesEachTest(Cluster kafka) {
+      assertEquals(1, kafka.request("GET", "/status", "").get("faults").size());
     }
   }
 
