@@ -13,6 +13,7 @@ mod imports;
 mod incidents;
 mod manual;
 mod properties;
+mod readme;
 mod scenario_flags;
 mod shards;
 mod time_travel;
