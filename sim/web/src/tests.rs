@@ -141,6 +141,18 @@ fn a_link_of_f5854cfa_opens_with_its_scenario_seeds_and_build() {
 }
 
 #[test]
+fn an_audit_link_of_24b14831_opens_with_its_cluster_and_goal() {
+    let link = include_str!("../../../tests/compat/24b14831/stored/link.txt").trim();
+    let opened = ask(&json!({"type": "follow-audit", "link": link})).unwrap();
+    assert_eq!(
+        opened["goal"],
+        json!({"survive": ["broker-killed"], "max_outage": "60s", "max_lost": "0", "migration": false})
+    );
+    let experiment = open(&files(&[("shared.yaml", opened["scenario"].as_str().unwrap())])).unwrap();
+    assert!(experiment["scenario"].as_str().unwrap().contains("observerPromotionPolicy"), "{experiment}");
+}
+
+#[test]
 fn a_damaged_or_oversized_link_is_refused() {
     let link = ask(&json!({"type": "share", "experiment": layout("three-zones")})).unwrap();
     let link = link.as_str().unwrap();
