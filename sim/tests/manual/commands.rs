@@ -17,6 +17,7 @@ const FOREIGN_FLAGS: &[&str] = &[
     "--cancel",
     "--cfg",
     "--control",
+    "--debug",
     "--generate",
     "--initial-controllers",
     "--java-observer",
