@@ -6,10 +6,10 @@ inputs:
     description: "`audit` or `fuzz`."
     default: audit
   clusters:
-    description: One cluster per line, as the directories, files or patterns of its configuration. Without clusters and scenarios, `faultline.yaml` applies.
+    description: One cluster per line, as the directories, files or patterns of its configuration. Without clusters and scenarios, `faultline.yaml` or `faultline.yml` applies.
     default: ""
   scenarios:
-    description: One scenario file per line.
+    description: One scenario file or project file per line.
     default: ""
   flags:
     description: Further flags. For `fuzz`, they replace the default budget, gates and seeds.

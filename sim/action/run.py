@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-PROJECT_FILE = "faultline.yaml"
+PROJECT_FILES = ("faultline.yaml", "faultline.yml")
 FUZZ_FLAGS = "--allow known-bugs --max-lost 0 --seeds 0..200"
 # GitHub drops a summary of over 1 MiB.
 MAX_REPORT_BYTES = 800_000
@@ -56,6 +56,14 @@ def error_headline(done: subprocess.CompletedProcess[str]) -> str:
     return f"{headline}: {error.strip()[:MAX_ERROR_CHARS]}"
 
 
+def is_project(selection: list[str]) -> bool:
+    """Returns whether the selection is a project file. A scenario may have its name, and `sim` rejects a mixture."""
+    path = Path(selection[0])
+    if path.name not in PROJECT_FILES or not path.is_file():
+        return False
+    return not re.search(r"^(?:base|topology) *:", path.read_text("utf-8-sig", errors="replace"), re.MULTILINE)
+
+
 def run(command: str, subject: str, selection: list[str], directory: Path) -> Result:
     directory.mkdir(parents=True)
     flags = shlex.split(os.environ.get("INPUT_FLAGS", ""))
@@ -64,8 +72,8 @@ def run(command: str, subject: str, selection: list[str], directory: Path) -> Re
         done = sim(command, *selection, "--check", f"--page={directory}/audit.html", *flags)
     else:
         arguments = [command, *selection, f"--out={directory}"]
-        # Without a selection, the project file has the budget and the gates.
-        done = sim(*arguments, *flags) if flags or not selection else fuzz_with_defaults(*arguments)
+        # The project file has the budget and the gates.
+        done = sim(*arguments, *flags) if flags or is_project(selection) else fuzz_with_defaults(*arguments)
 
     # A signal gives a negative status.
     status = done.returncode if done.returncode >= 0 else 3
@@ -96,11 +104,12 @@ def main() -> int:
     command = os.environ["INPUT_COMMAND"]
     subjects = [(line, [f"--cluster={path}" for path in shlex.split(line)]) for line in lines("INPUT_CLUSTERS")]
     subjects += [(line, [line]) for line in lines("INPUT_SCENARIOS")]
-    if not subjects and Path(PROJECT_FILE).is_file():
-        subjects = [(PROJECT_FILE, [])]
+    if not subjects:
+        # Given the file's name, `sim` tests it or fails. It cannot fall back to its built-in cluster.
+        subjects = [(name, [name]) for name in PROJECT_FILES if os.path.lexists(name)]
     if command not in ("audit", "fuzz") or not subjects:
         raise ValueError(
-            f"expected the command `audit` or `fuzz`, and {PROJECT_FILE} or a line in `clusters` or `scenarios`"
+            f"expected the command `audit` or `fuzz`, and {PROJECT_FILES[0]} or a line in `clusters` or `scenarios`"
         )
     status = 0
     for number, (subject, selection) in enumerate(subjects, start=1):

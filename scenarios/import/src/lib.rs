@@ -26,6 +26,7 @@ mod detect;
 mod directories;
 mod dockerfile;
 mod ensemble;
+mod escape;
 mod evidence;
 mod fields;
 mod findings;
@@ -91,6 +92,7 @@ pub use compat::{clients, is_detail, topics};
 pub use describe::FILE_MARK;
 pub use detect::{Kind, dynamic_config_file, is_setup, is_values_of_known_chart, is_yaml, kind};
 use detect::{kind_as_written, kind_of_options};
+pub use escape::escape_controls;
 pub use evidence::Import;
 use findings::{Findings, Note, NoteKind, Place};
 pub use helm::{ChartKeys, chart_keys};
@@ -111,6 +113,8 @@ pub use variants::variants;
 
 /// Name of the project file. It describes a deployment, and is no part of one.
 pub const PROJECT_FILE: &str = "faultline.yaml";
+/// All names that the project file may have.
+pub const PROJECT_FILES: [&str; 2] = [PROJECT_FILE, "faultline.yml"];
 
 /// Parses a Java properties file into its lines, keys and values.
 ///

@@ -11,7 +11,7 @@ use faultline_scenario::units::show_span;
 
 use self::RemarkKind::{Detail, Notice};
 use super::scenario::{BROKER_START_UP, MAX_PARTITIONS};
-use super::{Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt, Note, NoteKind};
+use super::{Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt, Note, NoteKind, escape_controls};
 
 /// Properties that normally differ between brokers.
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
@@ -106,8 +106,8 @@ impl Remark {
 
 impl fmt::Display for Remark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { label, text, .. } = self;
-        match (&self.file, self.line) {
+        let (label, text) = (self.label, escape_controls(&self.text));
+        match (self.file.as_deref().map(escape_controls), self.line) {
             (Some(file), Some(line)) => write!(f, "{label}{file}:{line}: {text}"),
             (Some(file), None) => write!(f, "{label}{file}: {text}"),
             (None, _) => write!(f, "{label}{text}"),

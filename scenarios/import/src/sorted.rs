@@ -334,5 +334,5 @@ pub fn borrowed(files: &[(String, String)]) -> Vec<(&str, &str)> {
 
 /// Joins errors, one per line.
 pub fn lines(errors: &[impl Display]) -> String {
-    errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+    Vec::from_iter(errors.iter().map(|error| crate::escape_controls(&error.to_string()).into_owned())).join("\n")
 }

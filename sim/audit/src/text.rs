@@ -1,5 +1,6 @@
 //! Renders an audit as text.
 
+use faultline_import::escape_controls;
 use faultline_report::page::sheet::Grid;
 use faultline_report::report::text::next_step;
 use faultline_report::report::verdict;
@@ -10,7 +11,9 @@ use super::sections::Section;
 /// Renders labelled lines.
 pub fn rows(rows: Rows) -> String {
     let mut out = String::new();
-    rows.into_iter().for_each(|(label, lines)| verdict::rows(&mut out, label, lines));
+    for (label, lines) in rows {
+        verdict::rows(&mut out, label, lines.iter().map(|line| escape_controls(line).into_owned()));
+    }
     out
 }
 

@@ -1,12 +1,13 @@
 //! Custom Helm charts. `helm template` renders them to manifests locally, without a cluster.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use faultline_import as import;
 use faultline_report::report::command::quoted;
 
 use super::input;
+use super::render::remote::Remotes;
+use super::render::{self, Error};
 
 /// The file that marks a directory as a chart.
 const CHART: &str = "Chart.yaml";
@@ -144,27 +145,47 @@ fn render_chart<'a>(
     let bad = |why: String| format!("{}: {why}", chart.display());
     let mut words = vec!["template".to_owned()];
     words.extend(release(chart));
-    words.push(chart.display().to_string());
-    words.extend(values.flat_map(|path| ["--values".to_owned(), path.display().to_string()]));
-    tracing::debug!(args = ?words, "running helm");
-    let output = match Command::new("helm").args(&words).arg("--skip-tests").output() {
-        Ok(output) => output,
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
-        Err(error) => return Err(bad(format!("cannot start `helm`: {error}"))),
-    };
-    let command = format!("helm {}", quoted(words));
-    if !output.status.success() {
-        let stderr_text = String::from_utf8_lossy(&output.stderr);
-        // That advice names a flag of Helm's, not of ours.
-        let why = stderr_text.replace("Use --debug flag to render out invalid YAML", "");
-        let remedy = match why.contains("helm dependency") {
-            true => format!("Run `helm dependency build {}` first.", quoted([chart.to_string_lossy()])),
-            false => "If the chart needs values, pass their file too.".to_owned(),
-        };
-        return Err(bad(format!("`{command}` failed: {}\n{remedy}", why.trim())));
+    words.push(local(chart));
+    for path in values {
+        words.extend(["--values".to_owned(), csv_field(local(path))]);
     }
-    let text = String::from_utf8(output.stdout).map_err(|error| bad(error.to_string()))?;
-    Ok(Some((command, text)))
+    let command = format!("helm {}", quoted(&words));
+    words.push("--skip-tests".to_owned());
+
+    let remotes = Remotes::of_chart(chart);
+    if !render::is_offline() {
+        remotes.announce("Helm");
+    } else if !remotes.found.is_empty() || !remotes.unreadable.is_empty() {
+        // A schema does not change the manifests. The flag is passed only if needed, since it came with Helm 3.16.
+        words.push("--skip-schema-validation".to_owned());
+    }
+
+    match render::run("helm", &words) {
+        Ok(text) => Ok(Some((command, text))),
+        Err(Error::NotInstalled) => Ok(None),
+        Err(Error::Stopped(why)) => Err(bad(format!("`{command}` {why}"))),
+        Err(Error::Failed(why)) => {
+            // That advice names a flag of Helm's, not of ours.
+            let why = why.replace("Use --debug flag to render out invalid YAML", "");
+            let remedy = match why.contains("helm dependency") {
+                true => format!("Run `helm dependency build {}` first.", quoted([local(chart)])),
+                false => "If the chart needs values, pass their file too.".to_owned(),
+            };
+            Err(bad(format!("`{command}` failed: {}\n{remedy}", why.trim())))
+        }
+    }
+}
+
+/// Returns a path as an argument that Helm takes neither for a flag nor for a URL.
+fn local(path: &Path) -> String {
+    let text = path.display().to_string();
+    let is_ambiguous = text.trim_start().starts_with('-') || text.contains(':');
+    if is_ambiguous && path.is_relative() { format!("./{text}") } else { text }
+}
+
+/// Quotes a path for `--values`, which Helm parses as a line of CSV.
+fn csv_field(path: String) -> String {
+    if path.contains([',', '"', '\n', '\r']) { format!("\"{}\"", path.replace('"', "\"\"")) } else { path }
 }
 
 /// Returns the Helm release name: the chart's directory name, if Helm accepts it.

@@ -226,7 +226,7 @@ impl CheckArgs {
         }
         if self.format == Findings::Text {
             let [taken, differs, refused] = counts;
-            let name = &file.name;
+            let name = output::inert(&file.name);
             writeln!(out, "{name}: {taken} imported, {differs} approximated, {refused} skipped")?;
         }
         Ok(worst)
@@ -243,7 +243,7 @@ impl CheckArgs {
         let name = &file.name;
         let severity = severity.word();
         match self.format {
-            Findings::Text => writeln!(out, "{name}:{line}: {severity}: {text}"),
+            Findings::Text => writeln!(out, "{}", output::inert(&format!("{name}:{line}: {severity}: {text}"))),
             Findings::Json => {
                 let object = serde_json::json!({"file": name, "line": line, "severity": severity, "text": text});
                 writeln!(out, "{object}")

@@ -1,35 +1,39 @@
 //! Builds kustomizations with `kustomize`, or with the copy of it in `kubectl`. Neither contacts a cluster.
 
-use std::io::ErrorKind;
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use faultline_report::report::command::quoted;
+
+use crate::render::remote::Remotes;
+use crate::render::{self, Error};
 
 /// Returns the command line and its output.
 ///
 /// # Errors
-/// A clause that says that neither program is installed, or why it failed.
+/// A clause that says that neither program is installed, or why it failed or was not run.
 pub(super) fn build(dir: &Path) -> Result<(String, String), String> {
-    // A name that starts with a hyphen would be taken for a flag, and one like `host/repo` for a URL.
-    let dir = if dir.is_absolute() || dir.starts_with(".") { dir.to_owned() } else { Path::new(".").join(dir) };
-    for (program, verb) in [("kustomize", "build"), ("kubectl", "kustomize")] {
-        let command = format!("{program} {verb} {}", quoted([dir.to_string_lossy()]));
-        tracing::debug!(command, "building a kustomization");
-        let output = match Command::new(program).arg(verb).arg(&dir).stdin(Stdio::null()).output() {
-            Ok(output) => output,
-            Err(error) if error.kind() == ErrorKind::NotFound => continue,
-            Err(error) => return Err(format!("`{program}` cannot be started: {error}")),
-        };
-        if !output.status.success() {
-            let errors = String::from_utf8_lossy(&output.stderr);
-            return Err(format!(
-                "`{command}` failed: {}",
-                errors.lines().rfind(|line| !line.is_empty()).unwrap_or_default()
-            ));
+    let remotes = Remotes::of_kustomization(dir);
+    if render::is_offline() {
+        if let Some(remote) = remotes.found.first() {
+            return Err(format!("--offline forbids fetching {remote}"));
         }
-        let text = String::from_utf8(output.stdout).map_err(|error| format!("`{command}` printed {error}"))?;
-        return Ok((command, text));
+        if let Some(why) = remotes.unreadable.first() {
+            return Err(format!("--offline cannot rule out remote files in {why}"));
+        }
+    }
+    remotes.announce("Kustomize");
+
+    // Before version 5, Kustomize took many names like `host/repo` for URLs.
+    let dir = if dir.starts_with(".") { dir.to_owned() } else { Path::new(".").join(dir) };
+    for (program, verb) in [("kustomize", "build"), ("kubectl", "kustomize")] {
+        let arguments = [verb.to_owned(), dir.display().to_string()];
+        let command = format!("{program} {}", quoted(&arguments));
+        return match render::run(program, &arguments) {
+            Ok(text) => Ok((command, text)),
+            Err(Error::NotInstalled) => continue,
+            Err(Error::Failed(why)) => Err(format!("`{command}` failed: {}", why.lines().last().unwrap_or_default())),
+            Err(Error::Stopped(why)) => Err(format!("`{command}` {why}")),
+        };
     }
     Err("neither `kustomize` nor `kubectl` is installed".to_owned())
 }

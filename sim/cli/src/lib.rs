@@ -46,6 +46,7 @@ pub mod print;
 mod progress_line;
 mod project;
 mod recording;
+mod render;
 mod repeat;
 pub mod replay;
 mod replay_file;
@@ -168,11 +169,7 @@ fn parse() -> (Cli, Gates, MoreArgs) {
     }
     let mut command = help::grouped(short_help::shortened(command));
     let mut words: Vec<OsString> = std::env::args_os().collect();
-    let more = project::words(&command, &words).unwrap_or_else(|failure| std::process::exit(failure.report() as i32));
-    if !more.is_empty() {
-        // They follow the subcommand, so that the typed options come later and win.
-        words.splice(2..2, more.into_iter().map(OsString::from));
-    }
+    project::expand(&command, &mut words).unwrap_or_else(|failure| std::process::exit(failure.report() as i32));
     let matches = command.try_get_matches_from_mut(words);
     let matches = matches.unwrap_or_else(|error| suggest::commands(error, &command).exit());
     command_line::set(&command, &matches);

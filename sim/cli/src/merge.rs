@@ -14,6 +14,7 @@ use faultline_report::report::command::quoted;
 use faultline_report::report::gates::Gates;
 
 use crate::fuzz::args::Outputs;
+use crate::fuzz::origin::Origin;
 use crate::fuzz::repeat::Repeat;
 use crate::fuzz::resume::{Request, scenario_file};
 use crate::fuzz::session::Session;
@@ -56,6 +57,7 @@ pub(super) fn merge(args: &MergeArgs, gates: &Gates) -> Result<Exit, Failure> {
         shards.iter().try_for_each(check_measured)?;
         shards.iter().try_for_each(|shard| check_metrics(shard, &limits))?;
     }
+    let origin = Origin::load(shards.iter().next().map_or(out, |shard| &shard.folder), &base)?;
     shards.write(out)?;
     let notice = if builds::is_early_release(&spec.build) {
         Some("the shards' build did not store their command, so commands name their stored scenario".to_owned())
@@ -64,7 +66,7 @@ pub(super) fn merge(args: &MergeArgs, gates: &Gates) -> Result<Exit, Failure> {
     } else {
         None
     };
-    let request = Request { spec, repeat, notice };
+    let request = Request { spec, origin, repeat, notice };
     let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
     let ran = triage(&mut session, &request.spec, limits);
     session.finish(ran, &args.outputs, &request.spec, &unchecked(&base, request.spec.configuration))

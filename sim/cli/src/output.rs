@@ -3,10 +3,13 @@
 //! Scripts read the exit status, so `sim run X | head` and `sim run X > /full/disk` must still reach their verdict.
 //! Writes therefore never fail here: after the first error all output is dropped, and [`lost`] returns the error.
 
+use std::borrow::Cow;
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, StdoutLock, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
+
+use faultline_import::escape_controls;
 
 use super::Failure;
 use super::args::Format;
@@ -42,8 +45,10 @@ impl Write for Stdout {
 /// Returns standard output for a report. On a terminal, text is wrapped to its width and coloured, unless `NO_COLOR` is
 /// set.
 pub(super) fn report(format: Format) -> Wrapped<Stdout> {
-    let is_text = format == Format::Text;
-    Wrapped::new(stdout(), width().filter(|_| is_text), is_text && console::colors_enabled())
+    match format {
+        Format::Text => Wrapped::new(stdout(), width(), console::colors_enabled()),
+        Format::Json => Wrapped::verbatim(stdout()),
+    }
 }
 
 /// Returns the terminal width in columns, or `None` if standard output is not a terminal.
@@ -82,7 +87,33 @@ pub(super) fn page(path: Option<&Path>, html: impl FnOnce() -> String) -> Result
 
 /// Prints a line to standard error, ignoring write errors.
 pub(super) fn print_stderr(line: impl Display) {
-    let _ = writeln!(io::stderr(), "{line}");
+    let text: String = line.to_string().split_inclusive('\n').map(inert).collect();
+    let _ = writeln!(io::stderr(), "{text}");
+}
+
+/// Escapes what a terminal or a CI runner would obey in a line, which may quote the user's files.
+pub(super) fn inert(line: &str) -> Cow<'_, str> {
+    let (text, end) = line.strip_suffix('\n').map_or((line, ""), |text| (text.trim_end_matches('\r'), "\n"));
+    let mut escaped = escape_controls(text);
+    // GitHub's runner ignores indentation. Its older syntax, and that of Azure Pipelines, may be anywhere in a line.
+    if escaped.trim_start().starts_with("::") {
+        escaped = escaped.replacen("::", "\\::", 1).into();
+    }
+    if escaped.contains("##") {
+        escaped = escaped.replace("##[", "##\\[").replace("##vso[", "##vso\\[").into();
+    }
+    if escaped == text { line.into() } else { format!("{escaped}{end}").into() }
+}
+
+/// Returns whether a path leads to a pipe, a device or an open descriptor, where a second write appends to the first.
+pub(super) fn is_stream(path: &Path) -> bool {
+    /// Linux's limit on a chain of links.
+    const MAX_LINKS: usize = 40;
+    let follow = |link: &PathBuf| Some(link.with_file_name(link.read_link().ok()?));
+    let mut chain = std::iter::successors(Some(path.to_owned()), follow).take(MAX_LINKS);
+    // A descriptor that is redirected to a file looks like that file.
+    chain.any(|path| path.starts_with("/dev/fd") || path.starts_with("/proc"))
+        || path.metadata().is_ok_and(|found| !found.is_file())
 }
 
 /// Checks that a file can be created, before work that cannot be repeated.

@@ -11,7 +11,7 @@ use faultline_scenario::settings::{self, Difference};
 use faultline_scenario::units::show_span;
 
 use super::cluster::{Chosen, ClusterArgs, Reassignment};
-use super::{Failure, experiment, input, output};
+use super::{Failure, experiment, input, output, project};
 
 /// Section of `--help` for flags that change the scenario.
 pub(super) const HEADING: &str = "Changes to the scenario";
@@ -86,7 +86,19 @@ fn with_settings(
     flag: &str,
     pairs: &[Pair],
 ) -> Result<Scenario, Failure> {
-    census::with_settings(scenario, censuses, pairs).map_err(|why| Failure::Input(format!("{flag} {why}")))
+    let before = censuses.to_vec();
+    census::with_settings(scenario, censuses, pairs).map_err(|why| {
+        // A setting may be valid only together with others, so blame the first whose removal helps. If several are
+        // wrong, no removal does, and it is the one that gives the same error alone.
+        let error_of = |pairs: &[Pair]| census::with_settings(scenario, &mut before.clone(), pairs).err();
+        let is_only_mistake = |at: &usize| error_of(&[&pairs[..*at], &pairs[at + 1..]].concat()).is_none();
+        let fails_alone = |at: &usize| error_of(&pairs[*at..=*at]).as_ref() == Some(&why);
+        let culprit = (0..pairs.len()).find(is_only_mistake).or_else(|| (0..pairs.len()).find(fails_alone));
+        match culprit.and_then(|at| project::place_of_setting(&pairs[at])) {
+            Some(place) => Failure::Input(format!("{place}: set: {why}")),
+            None => Failure::Input(format!("{flag} {why}")),
+        }
+    })
 }
 
 /// Describes the effect of overrides in one line, including the values that changed as a consequence.

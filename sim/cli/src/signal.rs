@@ -59,6 +59,23 @@ pub(super) fn with_hangup() -> Result<Arc<AtomicBool>, Failure> {
     Ok(to_end)
 }
 
+/// Returns whether a signal has arrived. The flag of [`interruptible`] does not tell, since time limits set it too.
+pub(super) fn has_arrived() -> bool {
+    SIGNALS.get().is_some_and(|signals| signals.by.load(Ordering::SeqCst) != 0)
+}
+
+/// Clears the flag of [`interruptible`] unless a signal has set it, so that the first signal is not taken for a second.
+///
+/// # Errors
+/// The signal handlers cannot be installed.
+pub(super) fn rearm() -> Result<(), Failure> {
+    let to_end = interruptible()?;
+    // In this order, a signal between the two steps is not lost.
+    to_end.store(false, Ordering::SeqCst);
+    to_end.fetch_or(has_arrived(), Ordering::SeqCst);
+    Ok(())
+}
+
 /// Returns the exit status for interrupted work.
 pub(super) fn status() -> u8 {
     let by = SIGNALS.get().map_or(0, |signals| signals.by.load(Ordering::Relaxed));

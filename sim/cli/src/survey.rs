@@ -9,7 +9,6 @@ use clap::Args;
 use faultline_campaigns::fuzz::campaign;
 use faultline_campaigns::fuzz::case::Runner;
 use faultline_campaigns::fuzz::measured::Measured;
-use faultline_campaigns::fuzz::scored::ScoredEvent;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 use faultline_campaigns::fuzz::triage::Gated;
 use faultline_engine::kernel::{Observer, QueueKind};
@@ -25,6 +24,7 @@ use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
 use super::fuzz::args::{Outputs, shard};
 use super::fuzz::check_shard;
+use super::fuzz::origin::Origin;
 use super::fuzz::repeat::Repeat;
 use super::fuzz::resume::Request;
 use super::fuzz::session::Session;
@@ -175,7 +175,8 @@ pub(super) fn survey(args: &SurveyArgs, gates: &Gates) -> Result<Exit, Failure> 
         shard: args.shard,
     };
     check_shard(&spec)?;
-    let mut request = Request { spec, repeat: Repeat::Run(again), notice: None };
+    let origin = Origin::of(&spec, named, &args.cluster)?;
+    let mut request = Request { spec, origin, repeat: Repeat::Run(again), notice: None };
     request.resume(args.outputs.out.as_deref(), named, &args.cluster, &args.changes)?;
     let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
@@ -196,7 +197,6 @@ pub(super) fn survey(args: &SurveyArgs, gates: &Gates) -> Result<Exit, Failure> 
             campaign::run_scored(spec, &swarm, &surveyor, jobs, &is_done, &stop, on_progress)
         }
     };
-    let ran = ran.and_then(|()| session.on_progress(ScoredEvent::Tick, &stop));
     let checks = if args.laws { surveyor.inner.inner.text() } else { String::new() };
     session.finish(ran, &args.outputs, spec, &checks)
 }

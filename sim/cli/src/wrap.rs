@@ -3,10 +3,12 @@
 use std::borrow::Cow;
 use std::io::{self, Write};
 
+use faultline_import::escape_controls;
 use faultline_report::report::command::program;
 use textwrap::core::display_width;
 use textwrap::{Options, WordSplitter};
 
+use super::output::inert;
 use super::paint::painted;
 
 /// Minimum terminal width for wrapping. Narrower output is left as it is.
@@ -15,12 +17,14 @@ const MIN_WIDTH: usize = 40;
 const MIN_COLUMNS: usize = 4;
 
 /// A writer that wraps lines at word boundaries. A wide table is wrapped within its cells. Plots and commands stay
-/// whole, so that they stay aligned and can be pasted.
+/// whole, so that they stay aligned and can be pasted. Control characters are escaped.
 pub(super) struct Wrapped<W: Write> {
     to: W,
     /// Wrapping width; `None` disables wrapping.
     width: Option<usize>,
     colours: bool,
+    /// Whether all bytes pass unchanged.
+    is_verbatim: bool,
     /// The incomplete current line.
     line: Vec<u8>,
     /// The rows of the current table, which are written when it ends.
@@ -32,12 +36,34 @@ pub(super) struct Wrapped<W: Write> {
 impl<W: Write> Wrapped<W> {
     pub(super) fn new(to: W, width: Option<usize>, colours: bool) -> Self {
         let width = width.filter(|width| *width >= MIN_WIDTH);
-        Self { to, width, colours, line: Vec::new(), table: Vec::new(), program: format!("{} ", program()) }
+        Self {
+            to,
+            width,
+            colours,
+            is_verbatim: false,
+            line: Vec::new(),
+            table: Vec::new(),
+            program: format!("{} ", program()),
+        }
+    }
+
+    /// Creates a writer for a format that has its own escapes.
+    pub(super) fn verbatim(to: W) -> Self {
+        let mut writer = Self::new(to, None, false);
+        writer.is_verbatim = true;
+        writer
+    }
+
+    /// Writes commands for a CI runner, one per line. They are neither wrapped nor made inert.
+    pub(super) fn write_annotations(&mut self, text: &str) -> io::Result<()> {
+        self.flush()?;
+        text.lines().try_for_each(|line| writeln!(self.to, "{}", escape_controls(line)))
     }
 
     fn write_line(&mut self) -> io::Result<()> {
         let line = std::mem::take(&mut self.line);
-        let Ok(text) = str::from_utf8(&line) else { return self.to.write_all(&line) };
+        let line = String::from_utf8_lossy(&line);
+        let text = &*inert(&line);
         if self.width.is_some() && text.ends_with('\n') && cells(text).len() >= MIN_COLUMNS {
             self.table.push(text.to_owned());
             return Ok(());
@@ -67,7 +93,7 @@ impl<W: Write> Wrapped<W> {
 
 impl<W: Write> Write for Wrapped<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        if self.width.is_none() && !self.colours {
+        if self.is_verbatim {
             return self.to.write(bytes);
         }
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {

@@ -5,6 +5,7 @@ use std::path::Path;
 use crate::common::{assert_contains, assert_exit, assert_refused, errors, sim_line, test_dir, write};
 
 const AUDIT: &str = "audit --seeds 1 --goal-only";
+const SMALL: &str = "--seeds 1 --duration 5s --topics 1 --partitions 1 --rate 1";
 
 fn write_cluster(directory: &Path) {
     for id in 1..=3 {
@@ -27,9 +28,7 @@ fn an_imported_project_is_audited_and_fuzzed_without_flags() {
     assert_contains(&assert_exit(&audit, 0), &["GOAL MET", "Kafka 4.1.1"]);
     assert!(errors(&audit).starts_with("Using faultline.yaml: "), "{}", errors(&audit));
     let fuzz = sim_line(dir.path(), "fuzz --seeds 2 --duration 20s");
-    assert!(
-        assert_exit(&fuzz, 0).starts_with("PASS  2 schedules met every invariant and gate, and no record was lost.")
-    );
+    assert!(assert_exit(&fuzz, 0).starts_with("PASS  2 schedules on the cluster in the working directory met every "));
     assert_contains(&errors(&fuzz), &["--fault-budget one-site", "--max-lost 0", "--allow known-bugs"]);
 
     let late = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --max-outage 5s")), 1);
@@ -69,6 +68,9 @@ fn a_mistake_has_its_line_and_a_suggestion() {
     write_cluster(dir.path());
     for (second_line, expected) in [
         ("kafka_verison: 3.9", "did you mean `kafka_version`"),
+        ("name: payments", "`name`"),
+        ("base: three-zones", "`base`"),
+        ("topology: {}", "`topology`"),
         ("kafka_version: 17", "invalid value `17`"),
         ("goal: {survive: site-loss}", "site-lost"),
         ("goal: {max_outage: soon}", "such as 30s"),
@@ -82,4 +84,68 @@ fn a_mistake_has_its_line_and_a_suggestion() {
     }
     write(dir.path(), "faultline.yaml", "cluster: [conf, cnof]\n");
     assert_refused(&sim_line(dir.path(), "fuzz"), "faultline.yaml:1:");
+}
+
+#[test]
+fn a_bad_setting_has_its_line() {
+    let dir = test_dir();
+    write_cluster(dir.path());
+    for wrong in ["acks: most", "min.insync.replica: 2", "acks: most\n  retries: many"] {
+        write(dir.path(), "faultline.yaml", format!("cluster: conf\nset:\n  linger.ms: 1\n  {wrong}\n"));
+        assert_refused(&sim_line(dir.path(), "fuzz"), "faultline.yaml:4:3: set: ");
+    }
+}
+
+#[test]
+fn a_project_file_is_used_under_either_name_and_from_any_directory() {
+    for name in ["faultline.yaml", "faultline.yml"] {
+        let dir = test_dir();
+        write_cluster(&dir.path().join("prod"));
+        write(dir.path(), &format!("prod/{name}"), "cluster: conf\n");
+        for (from, named, cluster) in
+            [("prod", "", "conf"), ("prod/conf", "", "../conf"), ("", &format!(" prod/{name}"), "prod/conf")]
+        {
+            let report = assert_exit(&sim_line(&dir.path().join(from), &format!("survey {SMALL}{named}")), 0);
+            assert_contains(report.lines().next().unwrap(), &[&format!(" on the cluster in {cluster}")]);
+        }
+        let other = sim_line(&dir.path().join("prod"), &format!("survey three-zones {SMALL}"));
+        assert_contains(&errors(&other), &[&format!("note: {name} does not apply")]);
+    }
+}
+
+#[test]
+fn a_doubtful_project_file_is_rejected() {
+    for (names, text, expected) in [
+        (&["faultline.yaml"][..], "name: payments\nclusters: conf\n", "faultline.yaml:1:"),
+        (&["faultline.yml"], "cluster: [conf\n", "faultline.yml:"),
+        (&["faultline.yaml", "faultline.yml"], "cluster: .\n", "are both project files"),
+        (&[".faultline.yaml"], "cluster: .\n", "expected the name faultline.yaml"),
+        (&["faultline.yaml/file"], "", "faultline.yaml: "),
+    ] {
+        let dir = test_dir();
+        for name in names {
+            write(dir.path(), name, text);
+        }
+        assert_refused(&sim_line(dir.path(), &format!("fuzz {SMALL}")), expected);
+    }
+}
+
+#[test]
+fn the_first_line_of_a_campaign_and_of_its_merge_has_the_status_and_the_cluster() {
+    for (line, cluster) in [
+        ("fuzz", "clusters generated from the built-in stretch-cluster"),
+        ("fuzz three-zones --keep-configuration", "the built-in three-zones"),
+        ("fuzz --cluster conf", "the cluster in conf"),
+        ("fuzz faultline.yaml", "stretch-cluster (faultline.yaml)"),
+        ("survey", "the built-in stretch-cluster"),
+    ] {
+        let dir = test_dir();
+        write_cluster(dir.path());
+        write(dir.path(), "faultline.yaml", "name: stretch-cluster\nbase: three-zones\n");
+        for line in [&format!("{line} {SMALL} --out shard"), "merge shard --out all"] {
+            let report = assert_exit(&sim_line(dir.path(), line), 0);
+            assert!(report.starts_with("PASS  ") || report.starts_with("DEGRADED  "), "{report}");
+            assert_contains(report.lines().next().unwrap(), &[&format!(" on {cluster}")]);
+        }
+    }
 }

@@ -82,7 +82,9 @@ impl Selection {
         named: &[PathBuf],
     ) -> Result<(), String> {
         let chosen = choose(dir, found, named);
-        let describe = |deployment: &Deployment| storage.command(&arguments(deployment, found, tree, dir));
+        let describe = |deployment: &Deployment| {
+            crate::escape_controls(&storage.command(&arguments(deployment, found, tree, dir))).into_owned()
+        };
         let mut deployed = tree.entries.iter().filter(|entry| is_deployed(&entry.path, dir));
         let foreign = deployed.find_map(|entry| Some(format!("{}:{}", entry.path.display(), entry.foreign_cluster()?)));
         if let Some(place) = foreign.as_ref().filter(|_| found.is_empty() && named.len() == 1) {

@@ -221,7 +221,7 @@ fn read(storage: &dyn Storage, path: PathBuf) -> Option<Entry> {
     let name = path.file_name()?.to_string_lossy().to_lowercase();
     let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
     let is_configuration = CONFIGURATIONS.contains(&extension) || name.starts_with(".env.");
-    if name == crate::PROJECT_FILE {
+    if crate::PROJECT_FILES.contains(&name.as_str()) {
         return None;
     }
     if PROGRAMS.contains(&extension) && storage.is_file(&path) {

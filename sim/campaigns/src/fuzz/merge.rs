@@ -7,10 +7,9 @@ use faultline_analysis::timeline::{grouped, many};
 use faultline_report::build_identity;
 use thiserror::Error;
 
-use super::scored::ScoredCase;
 use super::shards;
 use super::spec::{Spec, Strategy};
-use super::store::{Store, StoreError, Stored, read_scored, read_spec, replay_name};
+use super::store::{StoreError, Stored, lost_replays, open_scored, read_scored, read_spec};
 
 /// Maximum number of missing shards that an error names. It counts the rest.
 const MAX_NAMED: usize = 50;
@@ -56,7 +55,7 @@ impl Shards {
         refuse(shards.iter().filter_map(|shard| mismatch(first, shard)).chain(reruns(&shards)).collect())?;
         let mut problems = coverage(&first.spec, &shards);
         for shard in &shards {
-            problems.extend(incomplete(shard).into_iter().chain(lost_replay(&shard.folder)?));
+            problems.extend(incomplete(shard).into_iter().chain(lost_replay(shard)?));
         }
         refuse(problems)?;
         Ok(Self { whole: Spec { shard: (1, 1), ..first.spec.clone() }, shards })
@@ -82,7 +81,10 @@ impl Shards {
             let build = known.build;
             return refuse(vec![format!("{out} holds a campaign of another build, {build}; use a different `--out`")]);
         }
-        let (mut store, present) = Store::open(out, &self.whole)?;
+        let (mut store, mut present) = open_scored(out, &self.whole)?;
+        for seed in lost_replays(out, &present).keys() {
+            present.remove(seed);
+        }
         for shard in &self.shards {
             let results = read_scored(&shard.folder)?;
             // A result with metrics supersedes one without, as when a campaign resumes with a CI gate.
@@ -192,9 +194,10 @@ fn incomplete(Stored { folder: dir, spec, results, .. }: &Stored) -> Option<Stri
     ))
 }
 
-/// Names the first replay file that a result refers to and the directory lacks.
-fn lost_replay(dir: &Path) -> Result<Option<String>, StoreError> {
-    let recorded = read_scored(dir)?.into_values().filter(ScoredCase::has_replay);
-    let lost = recorded.map(|result| dir.join(replay_name(result.seed))).find(|path| !path.is_file());
-    Ok(lost.map(|lost| format!("the replay file {} is missing; copy the shard's whole directory", lost.display())))
+/// Describes the first of a shard's replay files that is missing or damaged.
+fn lost_replay(shard: &Stored) -> Result<Option<String>, StoreError> {
+    let lost = lost_replays(&shard.folder, &read_scored(&shard.folder)?);
+    let build = with_its_build(&shard.spec);
+    let advise = |problem| format!("{problem}; copy the shard's whole directory, or run its command again{build}");
+    Ok(lost.into_values().next().map(advise))
 }

@@ -5,6 +5,8 @@
 //! results.jsonl      one line per finished case, in order of completion; names its build if that resumed the campaign
 //! failures/17.flt    the replay file of seed 17
 //! command.json       the options of the last invocation, written by the command line
+//! cluster.txt        the origin of the cluster, written by the command line
+//! reruns/fixes.json  a finished stage of the reruns that explain the failures, written by the command line
 //! resumed-by.txt     the first build that added results although another one started the campaign
 //! index.html         the HTML report
 //! corpus.json        the state of a guided search after its last complete generation
@@ -132,8 +134,27 @@ fn read_resumed_by(dir: &Path) -> Result<Option<String>, StoreError> {
 }
 
 /// Returns the path of a seed's replay file within an output directory.
-pub(super) fn replay_name(seed: u64) -> String {
+fn replay_name(seed: u64) -> String {
     format!("{FAILURES}/{seed}.flt")
+}
+
+/// Returns the error of each replay file that a result refers to and that is missing or damaged, by seed.
+pub fn lost_replays(dir: &Path, results: &BTreeMap<u64, ScoredCase>) -> BTreeMap<u64, String> {
+    let mut lost = BTreeMap::new();
+    for result in results.values().filter(|result| result.has_replay()) {
+        let path = dir.join(replay_name(result.seed));
+        let problem = match read_if_present(&path) {
+            Ok(Some(bytes)) => match faultline_record::file::from_bytes(&path, &bytes) {
+                // The build that wrote another format can still read it.
+                Ok(_) | Err(FileError::OtherVersion { .. }) => continue,
+                Err(error) => error.to_string(),
+            },
+            Ok(None) => format!("the replay file {} is missing", path.display()),
+            Err(error) => error.to_string(),
+        };
+        lost.insert(result.seed, problem);
+    }
+    lost
 }
 
 fn io_error(path: &Path) -> impl FnOnce(io::Error) -> StoreError {

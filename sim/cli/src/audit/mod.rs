@@ -90,7 +90,7 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs, gates: &Gates) -> Result<
         Format::Text => {
             write!(out, "{}", text::closing(&report, more.verbose))?;
             if wants_annotations(more.annotate) {
-                report.diagnostics(&read_files(args)?).iter().try_for_each(|it| write!(out, "{}", it.github()))?;
+                report.diagnostics(&read_files(args)?).iter().try_for_each(|it| out.write_annotations(&it.github()))?;
             }
         }
         Format::Json => {

@@ -3,7 +3,8 @@
 use std::cell::RefCell;
 use std::path::PathBuf;
 
-use faultline_import::{Import, Sorted};
+use faultline_import::{Import, Sorted, escape_controls};
+use faultline_scenario::census::Census;
 
 use super::{ClusterArgs, expand};
 use crate::input::Disk;
@@ -49,14 +50,17 @@ impl ClusterArgs {
     /// A pattern matches nothing, or a file cannot be read.
     pub(crate) fn import(&self, name: &str, more: &[String]) -> Result<Option<Import>, Failure> {
         let files = self.files(more)?;
-        match files.import(&Disk, name, &self.answers()).map_err(Failure::Input)? {
-            None if !files.topics.is_empty() => self.topics_on_other_cluster(name, &files).map(Some),
+        let mut import = match files.import(&Disk, name, &self.answers()).map_err(Failure::Input)? {
+            None if files.topics.is_empty() => return Ok(None),
+            None => self.topics_on_other_cluster(name, &files)?,
             Some(mut import) if self.sites.is_some() => {
                 import.keep_racks();
-                Ok(Some(import))
+                import
             }
-            import => Ok(import),
-        }
+            Some(import) => import,
+        };
+        import.censuses.iter_mut().for_each(escape_sentences);
+        Ok(Some(import))
     }
 
     /// Loads the scenario named by `--on`.
@@ -66,4 +70,15 @@ impl ClusterArgs {
     pub(crate) fn base(&self) -> Result<Import, Failure> {
         input::with_census(self.onto.on.as_deref().unwrap_or(experiment::DEFAULT_CLUSTER))
     }
+}
+
+/// Keeps each sentence of a census on one line, whatever names it quotes.
+fn escape_sentences(census: &mut Census) {
+    let escape = |text: &str| escape_controls(text).into_owned();
+    let of_unread = census.unread.iter_mut().flat_map(|it| [&mut it.place, &mut it.problem, &mut it.remedy]);
+    for text in of_unread.chain(&mut census.guesses) {
+        *text = escape(text);
+    }
+    let settled_by = std::mem::take(&mut census.settled_by);
+    census.settled_by = settled_by.into_iter().map(|(guess, keys)| (escape(&guess), keys)).collect();
 }

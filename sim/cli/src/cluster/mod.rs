@@ -20,10 +20,11 @@ pub(crate) use self::files::{forget_files, last_files};
 pub(crate) use self::paths::expand;
 pub(crate) use self::reassignment::Reassignment;
 use crate::experiment::ExperimentArgs;
+use crate::render;
 
 /// The user's configuration files, and values that the files do not specify.
 #[derive(Clone, Debug, Default, Args)]
-#[command(next_help_heading = "Your own cluster")]
+#[command(next_help_heading = "Your own cluster", arg = render::offline_flag().help_heading("Your own cluster"))]
 pub struct ClusterArgs {
     /// Your cluster's files or repository, as paths or patterns; `-` is standard input. The format is detected from the content: `server.properties`,
     /// `zoo.cfg`, docker-compose, Strimzi, Confluent for Kubernetes, Event Streams, Helm, Kustomize, Terraform with Amazon
@@ -118,6 +119,9 @@ impl ClusterArgs {
             [("--cluster", cluster), ("--server-properties", server_properties), ("--zoo-cfg", zoo_cfg)]
         {
             words.extend(values.iter().flat_map(|value| [flag.to_owned(), value.clone()]));
+        }
+        if !cluster.is_empty() && render::is_offline() {
+            words.push(format!("--{}", render::OFFLINE));
         }
         let mirror_maker = self.mm2_properties.iter().map(|path| path.display().to_string());
         words.extend(mirror_maker.flat_map(|path| ["--mm2-properties".to_owned(), path]));

@@ -19,33 +19,29 @@ use faultline_report::result::RunResult;
 use faultline_run::guard::{PANIC, guard};
 use rayon::prelude::*;
 
+use crate::signal;
+
 /// Maximum number of groups to rerun.
 const MAX_GROUPS: usize = 8;
 /// Maximum number of groups to search fixes for.
 const MAX_ADVISED: usize = 3;
 
-/// Returns the cause of each group by its smallest seed. Replay files are in `dir`.
-pub(super) fn of(
-    groups: &[Group],
-    results: &BTreeMap<u64, ScoredCase>,
-    dir: Option<&Path>,
-    is_interrupted: bool,
-    jobs: usize,
-) -> BTreeMap<u64, String> {
+/// Returns the stored cause of each missed gate or expectation, by its group's smallest seed.
+pub(super) fn of_limits(groups: &[Group], results: &BTreeMap<u64, ScoredCase>) -> BTreeMap<u64, String> {
+    groups.iter().filter_map(|it| Some((it.smallest, results[&it.smallest].cause()?.text.clone()))).collect()
+}
+
+/// Returns the cause of each violation, by its group's smallest seed. Replay files are in `dir`.
+pub(super) fn of_violations(groups: &[Group], dir: Option<&Path>, jobs: usize) -> BTreeMap<u64, String> {
     let violations: Vec<&Group> = groups.iter().filter(|group| Invariant::named(&group.law).is_some()).collect();
     let describe = |(index, group): (usize, &Group)| {
         let cause = match index {
-            _ if is_interrupted => Err("the campaign was interrupted".to_owned()),
             ..MAX_GROUPS => rerun(group, dir),
             _ => hazard(group, dir).ok_or_else(|| format!("only the {MAX_GROUPS} largest groups are rerun")),
         };
         (group.smallest, cause.unwrap_or_else(|why| format!("{}: cause unknown ({why}).", group.law)))
     };
-    let of_limits = groups.iter().filter_map(|it| Some((it.smallest, results[&it.smallest].cause()?.text.clone())));
-    let mut causes: BTreeMap<u64, String> =
-        with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect());
-    causes.extend(of_limits);
-    causes
+    with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect())
 }
 
 /// Returns the hosts and sites that the faults of each group's smallest seed affected, where it can be rerun.
@@ -88,7 +84,11 @@ pub(super) fn fixes(
     with_threads(jobs, || largest.into_par_iter().filter_map(advise).collect())
 }
 
+/// Returns the plan for a rerun, or the reason why none may start.
 fn plan(group: &Group, dir: Option<&Path>) -> Result<Plan, String> {
+    if signal::has_arrived() {
+        return Err("the campaign was interrupted".to_owned());
+    }
     let name = group.replay.as_ref().ok_or("there is no replay file to rerun")?;
     let record = file::read(&dir.unwrap_or(Path::new("")).join(name)).map_err(|error| error.to_string())?;
     Ok(Plan { scenario: record.scenario.into(), seeds: record.seeds, schedule: record.schedule })

@@ -21,6 +21,8 @@ use faultline_report::report::verdict::rows;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
 
+use super::ending::{CANNOT_JUDGE, Ending};
+
 /// The noun for a case whose faults are generated.
 pub(super) const SCHEDULE: &str = "schedule";
 /// Maximum number of causes to print. The JSON summary lists all.
@@ -70,6 +72,9 @@ fn time(ns: u64) -> String {
 pub(super) struct Impacts<'a> {
     results: &'a BTreeMap<u64, ScoredCase>,
     gates: Gates,
+    /// The name of the cluster, as a noun phrase.
+    pub(super) cluster: &'a str,
+    pub(super) ending: Ending,
     /// Singular noun for a case.
     one: &'a str,
     not_simulated: &'a [String],
@@ -85,15 +90,35 @@ impl<'a> Impacts<'a> {
     pub(super) fn new(
         results: &'a BTreeMap<u64, ScoredCase>,
         gates: Gates,
-        one: &'a str,
+        cluster: &'a str,
+        ending: Ending,
         not_simulated: &'a [String],
     ) -> Self {
-        Self { results, gates, one, not_simulated, unread: Vec::new(), covered: None, untested: Vec::new() }
+        Self {
+            results,
+            gates,
+            cluster,
+            ending,
+            one: ending.one,
+            not_simulated,
+            unread: Vec::new(),
+            covered: None,
+            untested: Vec::new(),
+        }
     }
 
     /// Returns whether nothing failed, but on a cluster that may not be the user's.
     pub(super) fn is_undecided(&self) -> bool {
-        !self.unread.is_empty() && self.results.values().all(|result| result.failure.is_none())
+        !self.unread.is_empty() && !self.has_failure()
+    }
+
+    fn has_failure(&self) -> bool {
+        self.results.values().any(|result| result.failure.is_some())
+    }
+
+    /// Returns whether nothing has failed so far, but the remaining seeds might.
+    fn is_open(&self) -> bool {
+        !self.ending.is_complete() && !self.has_failure()
     }
 
     fn measured(&self) -> impl Iterator<Item = (u64, &'a Metrics)> {
@@ -106,21 +131,35 @@ impl<'a> Impacts<'a> {
         [Status::Pass, Status::Degraded, Status::Fail].map(count)
     }
 
-    /// The status of the campaign; `None` if nothing failed and some runs were not measured.
+    /// The status of the campaign; `None` if nothing failed and some runs were not measured or not run.
     pub(super) fn status(&self) -> Option<Status> {
+        if self.is_open() {
+            return None;
+        }
         let worst = self.results.values().filter_map(status).max();
         worst.filter(|worst| *worst > Status::Pass || self.measured().count() == self.results.len())
     }
 
     /// Returns the first line of the report.
     pub(super) fn headline(&self) -> String {
-        let all = many(self.results.len() as u64, self.one);
+        match self.ending.early() {
+            Some(early) if self.is_open() => {
+                format!("{CANNOT_JUDGE}  The campaign on {} {early}, with no failure so far.", self.cluster)
+            }
+            Some(early) => format!("{}. The campaign {early}.", self.verdict().trim_end_matches('.')),
+            None => self.verdict(),
+        }
+    }
+
+    /// Describes the finished runs.
+    fn verdict(&self) -> String {
+        let all = format!("{} on {}", many(self.results.len() as u64, self.one), self.cluster);
         if self.is_undecided() {
-            return format!("CANNOT JUDGE  {all} passed with assumed values, but {}", self.unread[0]);
+            return format!("{CANNOT_JUDGE}  {all} passed with assumed values, but {}", self.unread[0]);
         }
         let Some(worst) = self.status() else {
             return format!(
-                "No invariant was violated in {all}. Impact on clients was not measured; `--deny degraded` does that."
+                "PASS  No invariant was violated in {all}. Impact on clients was not measured; `--deny degraded` does that."
             );
         };
         if self.is_green() {
@@ -282,7 +321,8 @@ impl<'a> Impacts<'a> {
     /// Formats the headline, the causes and the table.
     pub(super) fn text(&self) -> String {
         let mut out = self.headline() + "\n";
-        rows(&mut out, "Unread", self.unread.iter().skip(self.is_undecided().into()).cloned());
+        let is_first_in_headline = self.is_undecided() && !self.is_open();
+        rows(&mut out, "Unread", self.unread.iter().skip(is_first_in_headline.into()).cloned());
         if self.is_green() {
             rows(&mut out, "Covered", self.covered.clone());
             rows(&mut out, "Untested", self.untested.iter().cloned());

@@ -2,14 +2,17 @@
 
 pub(super) mod args;
 mod causes;
+mod ending;
 mod impact;
 mod known_bugs;
 mod minimal;
+pub(super) mod origin;
 mod page;
 mod progress;
 mod provenance;
 pub(super) mod repeat;
 mod report;
+mod reruns;
 pub(super) mod resume;
 pub(super) mod session;
 mod subject;
@@ -26,7 +29,6 @@ use faultline_campaigns::fuzz::measured::Measured;
 use faultline_campaigns::fuzz::own;
 use faultline_campaigns::fuzz::own::{Cases, Options};
 use faultline_campaigns::fuzz::reduced;
-use faultline_campaigns::fuzz::scored::ScoredEvent;
 use faultline_campaigns::fuzz::shards;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 use faultline_campaigns::fuzz::triage::Gated;
@@ -43,6 +45,7 @@ use faultline_types::defect::{Defect, System};
 
 pub(crate) use self::args::Annotate;
 use self::args::{FuzzArgs, StrategyArg};
+use self::origin::Origin;
 use self::repeat::Repeat;
 use self::resume::Request;
 use self::session::Session;
@@ -104,8 +107,6 @@ pub(super) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result
             )
         }
     };
-    // An interrupt may arrive after the last progress event.
-    let ran = ran.and_then(|()| session.borrow_mut().on_progress(ScoredEvent::Tick, &stop));
     session.into_inner().finish(ran, &args.outputs, spec, &unchecked)
 }
 
@@ -222,7 +223,8 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result<Request
         shard: args.shard,
     };
     check_shard(&spec)?;
-    Ok(Request { repeat: Repeat::new(args, &spec, &implied), spec, notice })
+    let origin = Origin::of(&spec, args.scenario(), &args.cluster)?;
+    Ok(Request { origin, repeat: Repeat::new(args, &spec, &implied), spec, notice })
 }
 
 /// The scenario from which `--profile migration` generates clusters.

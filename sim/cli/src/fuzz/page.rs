@@ -29,7 +29,7 @@ pub(super) fn html(report: &Report<'_>, dir: &Path) -> String {
     let page = Sheet {
         title: format!("{}, seeds {}", spec.name, spec.seeds()),
         verdict: report.notices.iter().fold(impacts.headline(), |text, notice| format!("{text}\nNote: {notice}")),
-        clean: summary.failures == 0 && !impacts.is_undecided(),
+        clean: summary.failures == 0 && !impacts.is_undecided() && impacts.ending.is_complete(),
         parts: impacts
             .part()
             .into_iter()

@@ -46,6 +46,8 @@ pub(super) struct Report<'a> {
     pub extents: BTreeMap<u64, Extent>,
     /// The worst failure, shrunk.
     pub minimal: Option<Minimal>,
+    /// Whether the command ended early. A preliminary report says so too, since it remains only in that case.
+    pub is_interrupted: bool,
 }
 
 /// Throughput of this process. Cases finished by an earlier campaign are not counted.
@@ -180,8 +182,8 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
                 let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
             }
         }
-        if let Some(Minimal { faults, replay, .. }) = minimal {
-            let replay = command(["replay", &replay.to_string_lossy()]);
+        if let Some(minimal @ Minimal { faults, .. }) = minimal {
+            let replay = command(["replay", &minimal.replay(dir).to_string_lossy()]);
             let _ = writeln!(out, "  shrunk  to {}: {replay}", many(faults.len() as u64, "fault"));
             for fault in faults {
                 let _ = writeln!(out, "          {fault}");
@@ -193,7 +195,7 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
 }
 
 /// Formats the JSON summary.
-pub(super) fn json(report: &Report<'_>, interrupted: bool, warnings: &[String], not_simulated: &[String]) -> String {
+pub(super) fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_simulated: &[String]) -> String {
     let Report { spec, summary, speed, impacts, provenance, .. } = *report;
     let groups: Vec<_> = summary
         .groups
@@ -231,7 +233,11 @@ pub(super) fn json(report: &Report<'_>, interrupted: bool, warnings: &[String], 
         "strategy": spec.strategy,
         "seeds": spec.seeds(),
         "shard": format!("{}/{}", spec.shard.0, spec.shard.1),
-        "interrupted": interrupted,
+        "cluster": impacts.cluster,
+        "headline": impacts.headline(),
+        "complete": impacts.ending.is_complete(),
+        "planned": impacts.ending.planned,
+        "interrupted": report.is_interrupted,
         "warnings": warnings,
         "status": impacts.status(),
         "impact": impacts.json(),
@@ -246,8 +252,8 @@ pub(super) fn json(report: &Report<'_>, interrupted: bool, warnings: &[String], 
         "fingerprint": format!("{:016x}", summary.fingerprint),
         "reached": summary.reached,
         "groups": groups,
-        "shrunk": report.minimal.as_ref().map(|Minimal { seed, faults, replay, .. }| {
-            json!({"seed": seed, "faults": faults, "replay": replay.to_string_lossy()})
+        "shrunk": report.minimal.as_ref().map(|minimal| {
+            json!({"seed": minimal.seed, "faults": minimal.faults, "replay": minimal.replay(dir).to_string_lossy()})
         }),
         "allowed": report.results.values().filter(|result| result.allowed.is_some()).count(),
         "known_bugs": known_bugs::json(report),

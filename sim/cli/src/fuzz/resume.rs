@@ -14,6 +14,7 @@ use faultline_scenario::wan::CUT_AT;
 use faultline_scenario::{Scenario, library};
 use faultline_types::time::Span;
 
+use super::origin::Origin;
 use super::repeat::Repeat;
 use crate::changes::Changes;
 use crate::cluster::ClusterArgs;
@@ -26,6 +27,7 @@ const FORMER_DURATION: (&str, Span) = ("wan-cut-two-controllers", Span::from_sec
 /// A campaign and the command that asks for it.
 pub(crate) struct Request {
     pub spec: Spec,
+    pub origin: Origin,
     pub repeat: Repeat,
     /// The reason why printed commands must name the stored scenario, if they must.
     pub notice: Option<String>,

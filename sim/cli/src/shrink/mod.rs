@@ -163,7 +163,7 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
 }
 
 /// Shrinks a replay file silently and writes the result to `out`. Returns `None` if this build does not repeat its
-/// failure from a scenario file.
+/// failure from a scenario file, or if the search is interrupted.
 ///
 /// # Errors
 /// An output cannot be written.
@@ -175,6 +175,10 @@ pub(crate) fn file(file: ReplayFile, limits: &Budget<'_>, out: &Path) -> Result<
     let Ok(violation) = given.violation(&outcome) else { return Ok(None) };
     let gate = gate::missed(&outcome).map_err(Failure::Input)?;
     let Some(shrunk) = search(case, violation, gate, Kept::default(), limits, &()) else { return Ok(None) };
+    // A partial result must not replace the files of a finished search.
+    if (limits.over)() {
+        return Ok(None);
+    }
     files::write(&given, &shrunk, &gate, out)?;
     Ok(Some(shrunk))
 }

@@ -3,19 +3,23 @@
 //! Each key stands for an option of the command line. The file is expanded into those options, so a printed command
 //! repeats a run without it, and a typed option replaces the file's.
 
+mod search;
+
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use clap::parser::ValueSource;
 use clap::{Arg, Command};
 use faultline_audit::policy::{KNOWN_BUGS, Policy, Scope};
 use faultline_import::PROJECT_FILE;
 use faultline_report::report::command::{command, quoted};
-use faultline_scenario::yaml::{self, Fields, Item, node, scalar};
+use faultline_scenario::yaml::{self, Fields, Item, scalar};
 
 use super::gate::{ALLOW, DENY};
+use super::render::{self, OFFLINE};
 use super::{Failure, command_line, input, output};
 
 /// Keys that describe the cluster. Each is the id of its option.
@@ -29,6 +33,12 @@ const SUBJECTS: [&str; 6] = ["scenario", "cluster", "server-properties", "mm2-pr
 const LIMITS: [&str; 5] = ["max_outage", "max_lost", "max_read_outage", "max_duplicates", "min_availability"];
 /// The failures of an audit that concern one host. The others concern a site.
 const OF_HOSTS: [&str; 3] = ["broker-killed", "controller-killed", "rolling-restart"];
+
+/// The commands that decide a build, and therefore say when they leave the project file aside.
+const OF_BUILDS: [&str; 3] = ["audit", "fuzz", "survey"];
+
+/// [`Project::places`] of the file in use.
+static PLACES: OnceLock<BTreeMap<(String, String), String>> = OnceLock::new();
 
 /// An option, by its long name without the dashes, with its value.
 type Setting = (String, Option<String>);
@@ -45,31 +55,41 @@ struct Project {
     limits: Vec<Setting>,
     /// The allowed and the denied findings.
     findings: Vec<Setting>,
+    /// The place of each key and value under `set`. They can be checked only once the cluster is imported.
+    places: BTreeMap<(String, String), String>,
 }
 
-/// Returns the words that the project file adds to a command line, and says so on standard error. There are none if
-/// the command takes no project, names its own subject, or finds no file.
+/// Adds the options of the project file to a command line, and says so on standard error. The file applies if the
+/// command names it, or names no other subject.
 ///
 /// # Errors
 /// The file is unreadable or invalid.
-pub(super) fn words(root: &Command, typed: &[OsString]) -> Result<Vec<String>, Failure> {
-    let Some(name) = typed.get(1).and_then(|word| word.to_str()).filter(|word| COMMANDS.contains(word)) else {
-        return Ok(Vec::new());
+pub(super) fn expand(root: &Command, typed: &mut Vec<OsString>) -> Result<(), Failure> {
+    let Some(name) = COMMANDS.into_iter().find(|name| typed.get(1).is_some_and(|word| word == name)) else {
+        return Ok(());
     };
     let find_command = |name| root.find_subcommand(name).expect("the command exists");
-    let mut subcommand = find_command(name).clone();
+    let subcommand = find_command(name);
     // The caller reports an invalid command line.
-    let Ok(typed) = subcommand.try_get_matches_from_mut(&typed[1..]) else { return Ok(Vec::new()) };
-    let is_typed = |option: &&Arg| {
-        let id = option.get_id().as_str();
-        typed.try_contains_id(id).is_ok() && typed.value_source(id) == Some(ValueSource::CommandLine)
+    let Some(given) = given_options(subcommand, typed) else { return Ok(()) };
+    let has_subject = given.iter().any(|option| option.get_long().is_none_or(|long| SUBJECTS.contains(&long)));
+
+    let path = match take_named(subcommand, typed) {
+        None if !has_subject => search::find()?,
+        named => named,
     };
-    let given: Vec<&Arg> = subcommand.get_arguments().filter(is_typed).collect();
-    if given.iter().any(|option| option.get_long().is_none_or(|long| SUBJECTS.contains(&long))) {
-        return Ok(Vec::new());
-    }
-    let Some((path, text)) = find()? else { return Ok(Vec::new()) };
-    let project = Project::parse(&path, &text, find_command("audit"))?;
+    let Some(path) = path else {
+        if has_subject
+            && OF_BUILDS.contains(&name)
+            && let Some(unused) = search::here()
+        {
+            let why = "the command names its own subject";
+            output::print_stderr(format_args!("note: {} does not apply, since {why}", unused.display()));
+        }
+        return Ok(());
+    };
+    let project = Project::parse(&path, &input::read(&path)?, find_command("audit"))?;
+    PLACES.get_or_init(|| project.places.clone());
 
     let has = |long: &str| given.iter().any(|option| option.get_long() == Some(long));
     let mut words = Vec::new();
@@ -82,25 +102,36 @@ pub(super) fn words(root: &Command, typed: &[OsString]) -> Result<Vec<String>, F
         words.extend([format!("--{long}")].into_iter().chain(value));
     }
     output::print_stderr(format_args!("Using {}: {}", path.display(), quoted(&words)));
-    Ok(words)
+    // They follow the subcommand, so that the typed options come later and win.
+    typed.splice(2..2, words.into_iter().map(OsString::from));
+    Ok(())
 }
 
-/// Looks for the project file in the working directory, and in its parents up to the root of the repository.
-fn find() -> Result<Option<(PathBuf, String)>, Failure> {
-    let here = std::env::current_dir().unwrap_or_default();
-    let levels = here.ancestors().position(|dir| dir.join(".git").exists()).unwrap_or(0);
-    for level in 0..=levels {
-        let path = PathBuf::from("../".repeat(level)).join(PROJECT_FILE);
-        if path.is_file() {
-            let text = input::read(&path)?;
-            // A scenario may have this name too.
-            let documents = node::documents(&text).unwrap_or_default();
-            let is_scenario =
-                documents.iter().any(|it| ["name", "base", "topology"].iter().any(|key| it.get(key).is_some()));
-            return Ok((!is_scenario).then_some((path, text)));
-        }
+/// Returns the options and positional arguments of a command line; `None` if it is invalid.
+fn given_options<'a>(subcommand: &'a Command, typed: &[OsString]) -> Option<Vec<&'a Arg>> {
+    let matches = subcommand.clone().try_get_matches_from(&typed[1..]).ok()?;
+    let is_typed = |option: &&Arg| {
+        let id = option.get_id().as_str();
+        matches.try_contains_id(id).is_ok() && matches.value_source(id) == Some(ValueSource::CommandLine)
+    };
+    Some(subcommand.get_arguments().filter(is_typed).collect())
+}
+
+/// Removes a project file that stands in place of the scenario from a command line, and returns it.
+fn take_named(subcommand: &Command, typed: &mut Vec<OsString>) -> Option<PathBuf> {
+    let matches = subcommand.clone().try_get_matches_from(&typed[1..]).ok()?;
+    let scenario = subcommand.get_positionals().find(|argument| !argument.is_last_set())?;
+    let [word] = Vec::from_iter(matches.get_raw(scenario.get_id().as_str())?)[..] else { return None };
+    if !search::is_project(word) {
+        return None;
     }
-    Ok(None)
+    let position = typed.iter().position(|typed| typed == word)?;
+    Some(typed.remove(position).into())
+}
+
+/// Returns `FILE:LINE:COLUMN` of a setting that came from the project file.
+pub(super) fn place_of_setting(pair: &(String, String)) -> Option<&'static str> {
+    PLACES.get()?.get(pair).map(String::as_str)
 }
 
 impl Project {
@@ -114,9 +145,14 @@ impl Project {
             }
             project.cluster.extend(OF_CLUSTER.into_iter().filter_map(|key| option(&mut fields, key, audit)));
             for (key, value) in fields.optional("set").iter().flat_map(|set| set.entries("settings")) {
-                project
-                    .cluster
-                    .extend(value.text("a value").map(|value| setting("set", format!("{}={value}", key.name))));
+                let Some(value) = value.text("a value") else { continue };
+                project.cluster.push(setting("set", format!("{}={value}", key.name)));
+                let place = format!("{}:{}:{}", path.display(), key.at.line, key.at.column);
+                project.places.insert((key.name.clone(), value.to_owned()), place);
+            }
+            if fields.optional(OFFLINE).and_then(|item| item.choice(&[("true", true), ("false", false)])) == Some(true)
+            {
+                project.cluster.push((OFFLINE.to_owned(), None));
             }
             if let Some(goal) = fields.optional("goal") {
                 project.read_goal(&goal, audit);
@@ -139,7 +175,11 @@ impl Project {
         }
         for file in item.list() {
             let Some(name) = file.text("a path or a pattern") else { continue };
-            let path = dir.join(name).display().to_string();
+            let mut path = dir.join(name).display().to_string();
+            // It would be taken for an option.
+            if path.starts_with('-') && path != input::STANDARD_INPUT {
+                path.insert_str(0, "./");
+            }
             match super::cluster::expand(&path) {
                 Err(Failure::Input(why)) => file.error(why),
                 _ => self.cluster.push(setting("cluster", path)),
@@ -237,14 +277,17 @@ fn accepted(item: &Item<'_>, audit: &Command) -> Option<Setting> {
 /// The file exists, or cannot be written.
 pub(super) fn write(files: &[String], sites: usize) -> Result<String, Failure> {
     let path = Path::new(PROJECT_FILE);
-    if path.exists() {
-        return Err(Failure::Input(format!("{PROJECT_FILE} exists; edit it, or remove it first")));
+    if let Some(existing) = search::present(Path::new(""), &[PROJECT_FILE]).next().or_else(search::here) {
+        return Err(Failure::Input(format!("{} exists; edit it, or remove it first", existing.display())));
     }
     let mut text = format!("cluster: [{}]\n", Vec::from_iter(files.iter().map(|file| scalar(file))).join(", "));
     for key in OF_CLUSTER {
         for value in command_line::values(key) {
             let _ = writeln!(text, "{key}: {}", scalar(&value));
         }
+    }
+    if render::is_offline() {
+        text += "offline: true\n";
     }
     let pairs = command_line::values("set");
     let pairs: BTreeMap<&str, &str> = pairs.iter().filter_map(|pair| pair.split_once('=')).collect();

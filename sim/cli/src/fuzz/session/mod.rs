@@ -1,44 +1,34 @@
-//! The state of a running campaign: stored results, progress display and final report.
+//! The state of a running campaign: its stored results and its progress display.
+
+mod finish;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
-use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use faultline_campaigns::fuzz::case::NOT_REPRODUCIBLE;
+use faultline_analysis::timeline::many;
 use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
-use faultline_campaigns::fuzz::own::{self, Options};
 use faultline_campaigns::fuzz::scored::{ScoredCase, ScoredEvent};
-use faultline_campaigns::fuzz::spec::Spec;
-use faultline_campaigns::fuzz::store::{Store, StoreError, keep_scored, open_scored, write_atomically};
-use faultline_campaigns::fuzz::summary::summarise;
-use faultline_campaigns::fuzz::{annotate, junit, known_bugs, reduced, shards};
+use faultline_campaigns::fuzz::shards;
+use faultline_campaigns::fuzz::store::{Store, StoreError, keep_scored, lost_replays, open_scored};
 use faultline_record::record::Record;
 use faultline_report::report::answer;
 use faultline_report::report::gates::Gates;
 use faultline_report::rerun::Budget;
 use faultline_scenario::Scenario;
-use faultline_scenario::swarm::Configuration;
 
 use super::args::{Annotate, Outputs};
-use super::causes;
-use super::impact::Impacts;
-use super::minimal::Minimal;
-use super::page;
 use super::progress::Progress;
-use super::provenance::Provenance;
 use super::repeat::Repeat;
-use super::report::{self, Report, Speed};
+use super::report;
 use super::resume::{self, Request};
-use super::subject;
-use crate::args::Format;
 use crate::stopwatch::Stopwatch;
-use crate::{Exit, Failure, advice, builds, output, recording};
+use crate::{Failure, advice, builds, output, recording};
 
-/// File name of the HTML report in the output directory.
-const PAGE: &str = "index.html";
+/// Most lost replay files to name.
+const MAX_LOST: usize = 5;
 
 /// A campaign that this process is running.
 pub(crate) struct Session {
@@ -46,18 +36,18 @@ pub(crate) struct Session {
     results: BTreeMap<u64, ScoredCase>,
     /// Whether stored cases must run again, because the gates need metrics or a triage that they lack.
     repeats_cases: bool,
-    /// The stored failures that must run again for their triage. Until then they count as failed.
+    /// The stored cases that must run again for their triage or their replay file. Until then their results count.
     untriaged: BTreeSet<u64>,
     /// The recording of the smallest seed in each failure group. Used only if there is no output directory.
     records: BTreeMap<(String, String), (u64, Box<Record>)>,
     progress: Progress,
     stopwatch: Stopwatch,
     time: Option<Duration>,
-    timed_out: bool,
     ran: (u64, u64),
-    stopped: bool,
-    /// Whether an error ended the campaign early.
-    aborted: bool,
+    /// Number of seeds; `None` if only a time limit ends the campaign.
+    planned: Option<u64>,
+    /// The name of the cluster in the first line.
+    cluster: String,
     repeat: Repeat,
     /// The limits of the campaign, and [`Request::notice`].
     notices: Vec<String>,
@@ -69,6 +59,8 @@ pub(crate) struct Session {
     has_coverage: bool,
     /// Number of threads for the reruns of the report.
     jobs: usize,
+    /// The bounds on the reruns for fixes.
+    budget: Budget,
 }
 
 impl Session {
@@ -85,6 +77,7 @@ impl Session {
         jobs: usize,
     ) -> Result<Self, Failure> {
         let spec = &request.spec;
+        let budget = crate::reruns::budget(Budget::QUICK)?;
         let mut repeat = request.repeat.clone();
         let warnings = advice::warnings(base);
         warnings.iter().for_each(|warning| output::print_stderr(format_args!("warning: {warning}")));
@@ -106,6 +99,7 @@ impl Session {
                     ));
                 }
                 repeat.save(dir)?;
+                request.origin.save(dir)?;
                 if request.notice.is_some() {
                     repeat = resume::export_scenario(spec, dir, repeat.gates())?;
                 }
@@ -116,11 +110,13 @@ impl Session {
         let stored = results.len();
         // CI gates need the impact of each run, so drop the results without one. Those cases run again.
         results.retain(|_, result| result.decides(&limits));
+        let unrecorded = store.as_ref().map(|store| forget_lost_replays(store, &mut results)).unwrap_or_default();
         results.values_mut().for_each(|result| result.enforce(&limits));
         // A rerun would replace the result of another build, which only a proof of known bugs is worth.
         let is_own = |seed| store.as_ref().is_some_and(|it| it.build_of(seed) == faultline_report::build_identity());
         let untriaged = results.values().filter(|result| result.lacks_triage(&limits)).map(|result| result.seed);
-        let untriaged: BTreeSet<u64> = untriaged.filter(|seed| limits.allows_bugs() || is_own(*seed)).collect();
+        let untriaged: BTreeSet<u64> =
+            untriaged.filter(|seed| limits.allows_bugs() || is_own(*seed)).chain(unrecorded).collect();
         let done = (results.len() - untriaged.len()) as u64;
         let total = spec.to.map(|_| shards::seeds(spec).count() as u64);
         let is_unfinished_shard = spec.shard.1 > 1 && total.is_none_or(|total| done < total);
@@ -132,10 +128,11 @@ impl Session {
                 builds::name(store.begun_by())
             ));
         }
-        let failures = results.values().filter(|result| result.failure.is_some()).count() - untriaged.len();
+        let failures =
+            results.values().filter(|result| result.failure.is_some() && !untriaged.contains(&result.seed)).count();
         let stopwatch = Stopwatch::start();
         let progress = Progress::new(report::case_noun(spec), total, done, failures as u64);
-        Ok(Self {
+        let session = Self {
             store,
             repeats_cases: done < stored as u64,
             untriaged,
@@ -144,10 +141,9 @@ impl Session {
             progress,
             stopwatch,
             time,
-            timed_out: false,
             ran: (0, 0),
-            stopped: false,
-            aborted: false,
+            planned: total,
+            cluster: request.origin.clusters(spec),
             repeat,
             notices: super::subject::notices(spec, base).into_iter().chain(request.notice.clone()).collect(),
             warnings,
@@ -155,7 +151,10 @@ impl Session {
             limits,
             has_coverage: base.has_cluster(),
             jobs,
-        })
+            budget,
+        };
+        session.replace_stale_reports(outputs, spec)?;
+        Ok(session)
     }
 
     pub(crate) fn corpus(&self) -> Result<Corpus, Failure> {
@@ -187,10 +186,8 @@ impl Session {
             output::print_stderr(line);
         }
         if self.time.is_some_and(|time| elapsed >= time) {
-            self.timed_out = true;
             stop.store(true, Ordering::Relaxed);
         }
-        self.stopped = stop.load(Ordering::Relaxed) && !self.timed_out;
         Ok(())
     }
 
@@ -245,118 +242,38 @@ impl Session {
     pub(crate) fn print(&self, line: impl Display) {
         self.progress.suspend(|| output::print_stderr(line));
     }
+}
 
-    /// Prints the report and writes the output files. The extra text in `more` is printed before the failures. If `ran`
-    /// is an error, such as a full disk, the findings up to it are still reported.
-    ///
-    /// # Errors
-    /// No case was run.
-    pub(crate) fn finish(
-        mut self,
-        ran: Result<(), Failure>,
-        outputs: &Outputs,
-        spec: &Spec,
-        more: &str,
-    ) -> Result<Exit, Failure> {
-        self.progress.clear();
-        self.aborted = ran.is_err();
-        match ran {
-            Err(failure) if self.results.is_empty() => Err(failure),
-            ran => Ok(self.report(outputs, spec, more)?.with_output_errors(ran.err())),
+/// Warns of missing and damaged replay files, and removes them from the results so that no report recommends them.
+/// Returns the seeds whose files this build can write again.
+fn forget_lost_replays(store: &Store, results: &mut BTreeMap<u64, ScoredCase>) -> Vec<u64> {
+    let lost = lost_replays(store.folder(), results);
+    let mut again = Vec::new();
+    for (index, case) in results.values_mut().filter(|case| lost.contains_key(&case.seed)).enumerate() {
+        if let Some(failure) = &mut case.result.failure {
+            failure.replay = None;
+        }
+        if let Some(triage) = &mut case.triage {
+            triage.replay = None;
+        }
+
+        // Another build's failure might not recur, and a rerun would then erase it.
+        let seed = case.seed;
+        let remedy = if store.build_of(seed) == faultline_report::build_identity() {
+            again.push(seed);
+            format!("running seed {seed} again")
+        } else {
+            format!("only build {} can write it again", builds::name(store.build_of(seed)))
+        };
+        if index < MAX_LOST {
+            output::print_stderr(format_args!("warning: {}; {remedy}", lost[&seed]));
         }
     }
-
-    fn report(mut self, outputs: &Outputs, spec: &Spec, more: &str) -> Result<Exit, Failure> {
-        let mut missing = self.write_kept_recordings();
-        let this_build = faultline_report::build_identity();
-        let seeds: Vec<u64> = self.results.keys().copied().collect();
-        let provenance = Provenance::new(&self.repeat, self.store.as_ref(), &this_build, &seeds);
-        let mut summary = summarise(self.results.values().map(|case| &case.result));
-        if !self.has_coverage {
-            summary.reached.clear();
-        }
-        let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
-        let dir = self.store.as_ref().map(Store::folder);
-        let mut out = output::report(Format::Text);
-        let mut impacts = Impacts::new(&self.results, self.limits, report::case_noun(spec), &self.not_simulated);
-        impacts.unread = own::unread(spec);
-        let base = spec.base().map_err(Failure::Input)?;
-        impacts.covered = report::covered(spec, &summary);
-        impacts.untested.extend(subject::spared(spec, &spec.swarm().map_err(Failure::Input)?, &seeds));
-        impacts.untested.extend(subject::untested(spec, &base));
-        if summary.cases > 0 {
-            writeln!(out, "{}", impacts.text())?;
-        }
-        out.flush()?;
-
-        let budget = crate::reruns::budget(Budget::QUICK)?;
-        let rerun = if self.stopped { &[] } else { &summary.groups[..] };
-        // A survey's schedule is the user's own.
-        let shrinks = budget.runs > 0 && spec.configuration != Configuration::AsWritten;
-        let worst = impacts.worst_group(rerun).filter(|_| shrinks);
-        let minimal = worst.map_or(Ok(None), |group| Minimal::of(group, dir, self.jobs)).unwrap_or_else(|failure| {
-            missing.push(failure);
-            None
-        });
-        let reduction = reduced::notice(&base, spec.configuration, Options::of(spec), &seeds);
-        let report = Report {
-            spec,
-            summary: &summary,
-            speed: &speed,
-            impacts: &impacts,
-            provenance: &provenance,
-            notices: self.notices.iter().cloned().chain(reduction).chain(provenance.notice()).collect(),
-            causes: causes::of(&summary.groups, &self.results, dir, self.stopped, self.jobs),
-            fixes: causes::fixes(rerun, &self.results, &self.limits, budget, dir, self.jobs),
-            extents: causes::extents(rerun, dir),
-            minimal,
-            results: &self.results,
-            known_bugs: known_bugs::count(&self.results),
-        };
-        write!(out, "{}", report::text(&report, dir, more))?;
-        if wants_annotations(outputs.annotate) {
-            write!(out, "{}", annotate::github_warnings(&report.known_bugs, |seed| provenance.command(seed)))?;
-            write!(out, "{}", annotate::github(&summary.groups, |seed| provenance.command(seed)))?;
-            let files = crate::cluster::last_files();
-            for group in &summary.groups {
-                let cause = self.results[&group.smallest].cause();
-                let placed = cause.and_then(|cause| faultline_audit::cause_place(cause, &files));
-                write!(out, "{}", placed.map(|diagnostic| diagnostic.github()).unwrap_or_default())?;
-            }
-        }
-        if let Some(dir) = dir {
-            let path = dir.join(PAGE);
-            let text = page::html(&report, dir);
-            match write_atomically(&path, text.as_bytes()) {
-                Ok(()) => output::print_stderr(format_args!("Wrote {}", path.display())),
-                Err(error) => missing.push(error.into()),
-            }
-        }
-        if let Some(path) = &outputs.json {
-            let text = report::json(&report, self.stopped || self.aborted, &self.warnings, &self.not_simulated);
-            missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
-        }
-        if let Some(path) = &outputs.junit {
-            let text = junit::report_scored(spec, &self.results, |seed| provenance.command(seed));
-            let text = text.map_err(|error| Failure::Internal(error.into()))?;
-            missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
-        }
-        if self.stopped {
-            let how = if dir.is_some() { "; run the same command to resume" } else { "" };
-            writeln!(out, "interrupted{how}")?;
-            return Ok(Exit::Interrupted.with_output_errors(missing));
-        }
-        if summary.cases == 0 {
-            return Err(Failure::Input("no schedule was run; allow more time with --for".to_owned()));
-        }
-        let verdict = match (summary.panics, summary.failures) {
-            _ if summary.groups.iter().any(|group| group.law == NOT_REPRODUCIBLE) => Exit::Internal,
-            (0, 0) if !impacts.is_undecided() => Exit::Clean,
-            (0, _) => Exit::Broken,
-            _ => Exit::Internal,
-        };
-        Ok(verdict.with_output_errors(missing))
+    if lost.len() > MAX_LOST {
+        let more = many((lost.len() - MAX_LOST) as u64, "more replay file");
+        output::print_stderr(format_args!("warning: {more} cannot be read either"));
     }
+    again
 }
 
 pub(crate) fn wants_annotations(annotate: Option<Annotate>) -> bool {
