@@ -14,18 +14,20 @@ pub struct ByConn<V> {
     /// Empty slots at the back are kept. Otherwise a process that has one old connection and keeps reconnecting would
     /// remove and refill the whole gap on every attempt.
     slots: VecDeque<Option<V>>,
+    /// The ids of the occupied slots, in order. Such a process has tens of thousands of empty ones after a long outage.
+    open: Vec<ConnId>,
 }
 
 impl<V> Default for ByConn<V> {
     fn default() -> Self {
-        Self { first: 0, slots: VecDeque::new() }
+        Self { first: 0, slots: VecDeque::new(), open: Vec::new() }
     }
 }
 
 /// Ignores the empty slots at the back.
 impl<V: Hash> Hash for ByConn<V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let used = self.slots.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
+        let used = self.open.last().map_or(0, |last| (last.0 - self.first) as usize + 1);
         (self.first, used).hash(state);
         self.slots.range(..used).for_each(|slot| slot.hash(state));
     }
@@ -55,13 +57,19 @@ impl<V> ByConn<V> {
         if self.slots.len() <= place {
             self.slots.resize_with(place + 1, || None);
         }
+        if let Err(index) = self.open.binary_search(&conn) {
+            self.open.insert(index, conn);
+        }
         self.slots[place].replace(value)
     }
 
     /// Removes and returns the value for `conn`.
     pub fn remove(&mut self, conn: ConnId) -> Option<V> {
         let removed = self.slots.get_mut(conn.0.wrapping_sub(self.first) as usize)?.take();
-        let oldest = self.slots.iter().position(Option::is_some);
+        if let Ok(index) = self.open.binary_search(&conn) {
+            self.open.remove(index);
+        }
+        let oldest = self.open.first().map(|oldest| (oldest.0 - self.first) as usize);
         self.slots.drain(..oldest.unwrap_or(self.slots.len()));
         self.first += oldest.unwrap_or(1) as u32;
         removed
@@ -69,7 +77,7 @@ impl<V> ByConn<V> {
 
     /// Iterates over the entries, oldest connection first.
     pub fn iter(&self) -> impl Iterator<Item = (ConnId, &V)> {
-        (self.first..).zip(&self.slots).filter_map(|(conn, value)| Some((ConnId(conn), value.as_ref()?)))
+        self.open.iter().map(|conn| (*conn, self.get(*conn).expect("an open connection has a value")))
     }
 }
 

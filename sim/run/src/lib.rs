@@ -11,6 +11,7 @@ pub mod guests;
 mod inject;
 mod lead_in;
 mod member;
+mod meter;
 mod monitor;
 pub mod run;
 pub mod transfer;

@@ -5,13 +5,13 @@
 //! (the staleness marker) until a scrape succeeds. Between scrapes a series keeps its last value. A scrape goes
 //! to the broker's address, so it reaches a replacement once there is one.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{HostId, ProcessId};
 use faultline_types::observation::Observation;
 use faultline_types::random::{Purpose, Random, named, together};
@@ -27,7 +27,7 @@ pub(crate) struct Monitors {
     monitors: Vec<Monitor>,
     targets: Vec<Target>,
     /// Time of the next attempt, and the index of its target.
-    steps: BTreeSet<(Instant, usize)>,
+    steps: ChunkedSet<(Instant, usize)>,
 }
 
 #[derive(Clone, Debug)]
@@ -73,7 +73,7 @@ impl Monitors {
             retry: scenario.tcp.rto_initial.max(Span::from_ms(1)),
             monitors,
             targets: Vec::new(),
-            steps: BTreeSet::new(),
+            steps: ChunkedSet::new(),
         };
         for (monitor, Monitor { host, .. }) in all.monitors.iter().enumerate() {
             // In KRaft mode, the controllers report ActiveControllerCount, not the brokers.

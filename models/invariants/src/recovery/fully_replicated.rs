@@ -1,6 +1,8 @@
 //! L-FULLY-REPLICATED: every replica has all records that were committed a short while ago, including those
 //! acknowledged with `acks=all`.
 
+use std::sync::Arc;
+
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::{Instant, Span};
@@ -23,14 +25,44 @@ pub(crate) struct FullyReplicated {
     earlier: [Vec<u64>; 2],
     /// The time of the newer one.
     earlier_at: Instant,
-    /// The first missing offset of each replica that lagged at the last sample, by partition and offset. One that has
-    /// stayed missing has its time of acknowledgement, which takes a scan of the partition's records to find.
-    lagging: ChunkedMap<(usize, u64), Option<Instant>>,
+    /// The partitions with a replica that lagged at the last sample. The backlog is empty at a partition's first such
+    /// sample, because most lags end by the next one.
+    lagging: ChunkedMap<usize, Backlog>,
 }
 
-/// Returns the time of the first acknowledgement of a record from `offset` on.
-fn acknowledged_from(records: &Records, offset: u64) -> Option<Instant> {
-    records.acknowledged().filter(|(.., ack)| ack.offset >= Some(offset)).map(|(.., ack)| ack.at).min()
+/// The times of acknowledgement of a partition's last records. Finding them takes a scan of all its records, which must
+/// not be repeated at every sample of a long catch-up. Later acknowledgements change none of these times.
+#[derive(Clone, Debug, Default)]
+struct Backlog {
+    /// The lowest offset that it covers.
+    from: u64,
+    /// Ascending offsets, each with the first acknowledgement of any record from there on.
+    times: Arc<[(u64, Instant)]>,
+}
+
+impl Backlog {
+    fn new(acknowledged: impl Iterator<Item = (u64, Instant)>, from: u64) -> Self {
+        let mut times = Vec::from_iter(acknowledged.filter(|(offset, _)| *offset >= from));
+        times.sort_unstable();
+        let mut first = Instant::MAX;
+        for (_, at) in times.iter_mut().rev() {
+            first = first.min(*at);
+            *at = first;
+        }
+        Self { from, times: times.into() }
+    }
+
+    fn scan(records: &Records, from: u64) -> Self {
+        Self::new(records.acknowledged().filter_map(|(.., ack)| Some((ack.offset?, ack.at))), from)
+    }
+
+    /// Returns the time of the first acknowledgement of a record from `offset` on, if the backlog has one.
+    fn acknowledged_from(&self, offset: u64) -> Option<Instant> {
+        if offset < self.from {
+            return None;
+        }
+        Some(self.times.get(self.times.partition_point(|(other, _)| *other < offset))?.1)
+    }
 }
 
 impl FullyReplicated {
@@ -48,11 +80,14 @@ impl FullyReplicated {
     pub(crate) fn look(&mut self, records: &SharedVec<Records>, views: Views<'_>) {
         let mut lagging = ChunkedMap::new();
         for partition in views.store.live_partitions().filter(|partition| self.committed[*partition] > 0) {
-            for (_, offset) in self.missing(partition, views) {
-                let earlier = self.lagging.get(&(partition, offset));
-                let since = earlier.and_then(|known| known.or_else(|| acknowledged_from(&records[partition], offset)));
-                lagging.insert((partition, offset), since);
-            }
+            let offsets = Vec::from_iter(self.missing(partition, views).map(|(_, offset)| offset));
+            let Some(lowest) = offsets.iter().min() else { continue };
+            let backlog = match self.lagging.get(&partition) {
+                None => Backlog::default(),
+                Some(known) if offsets.iter().all(|offset| known.acknowledged_from(*offset).is_some()) => known.clone(),
+                Some(_) => Backlog::scan(&records[partition], *lowest),
+            };
+            lagging.insert(partition, backlog);
         }
         self.lagging = lagging;
         if views.at >= self.earlier_at + OBSERVER_DELAY {
@@ -70,8 +105,8 @@ impl FullyReplicated {
     pub(crate) fn unmet(&self, records: &SharedVec<Records>, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for partition in views.store.live_partitions().filter(|partition| self.committed[*partition] > 0) {
             for (broker, offset) in self.missing(partition, views) {
-                let known = self.lagging.get(&(partition, offset)).copied().flatten();
-                let since = known.or_else(|| acknowledged_from(&records[partition], offset));
+                let known = self.lagging.get(&partition).and_then(|backlog| backlog.acknowledged_from(offset));
+                let since = known.or_else(|| Backlog::scan(&records[partition], offset).acknowledged_from(offset));
                 unmet.add(since.unwrap_or(views.at), Subject::Replication(partition), || {
                     let name = views.roster.name(partition);
                     let id = views.roster.brokers[broker].0;
@@ -106,4 +141,16 @@ impl FullyReplicated {
             lacks.then(|| (broker, logs.divergence_offset(broker, partition).min(leo)))
         })
     }
+}
+
+#[test]
+fn a_backlog_answers_like_a_scan_although_records_are_acknowledged_out_of_order() {
+    let acknowledged =
+        [(7, 5), (2, 1), (4, 9), (5, 3), (7, 8)].map(|(offset, at)| (offset, Instant::ZERO + Span::from_secs(at)));
+    let backlog = Backlog::new(acknowledged.into_iter(), 3);
+    for from in 3..10 {
+        let scanned = acknowledged.iter().filter(|(offset, _)| *offset >= from).map(|(_, at)| *at).min();
+        assert_eq!(backlog.acknowledged_from(from), scanned, "{from}");
+    }
+    assert_eq!(backlog.acknowledged_from(2), None);
 }

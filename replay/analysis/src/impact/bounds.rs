@@ -17,11 +17,19 @@ use crate::verdict::checker::CheckResults;
 use crate::verdict::expectations::{Met, shown};
 
 /// Measures the impact of a run for its expectations.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct FigureChecker {
     bounds: Vec<FigureBound>,
     recorder: Box<Recorder>,
     visibility: Visibility,
+}
+
+// A derived `clone` is `#[inline]`, so `faultline-run` would compile it at its own, more costly optimisation level.
+impl Clone for FigureChecker {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        Self { bounds: self.bounds.clone(), recorder: self.recorder.clone(), ..*self }
+    }
 }
 
 impl FigureChecker {

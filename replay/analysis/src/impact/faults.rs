@@ -1,9 +1,11 @@
 //! The faults of a run so far, and the processes that each of them stopped.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use faultline_scenario::deployment::Deployment;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::observation::{DownCause, FaultScope};
 use faultline_types::process::TERMINATED;
@@ -26,16 +28,16 @@ const MAX_NAMED: usize = 3;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Faults {
-    all: BTreeMap<FaultId, Fault>,
+    all: ChunkedMap<FaultId, Fault>,
     active: ActiveFaults<FaultId>,
     /// Directed pairs of hosts between which no packet passes.
-    blocked: BTreeMap<(HostId, HostId), FaultId>,
-    stops: BTreeMap<ProcessId, Stop>,
+    blocked: ChunkedMap<(HostId, HostId), FaultId>,
+    stops: ChunkedMap<ProcessId, Stop>,
     /// The stop before the latest one.
-    earlier_stops: BTreeMap<ProcessId, Stop>,
-    ends: BTreeMap<FaultId, Instant>,
+    earlier_stops: ChunkedMap<ProcessId, Stop>,
+    ends: ChunkedMap<FaultId, Instant>,
     /// The cuts of some ports that are not known to have stopped a packet.
-    idle: BTreeSet<FaultId>,
+    idle: ChunkedSet<FaultId>,
 }
 
 #[derive(Clone, Debug)]

@@ -50,7 +50,7 @@ pub use applications::{ClientImpact, OffsetRange, RequestErrors};
 pub use cause::description as cause_description;
 pub use cause::{Cause, CauseId, Symptom};
 pub use diagnosis::Relief;
-pub use recorder::{Recorder, untested_faults};
+pub use recorder::{Recorder, stop_diagnosing, untested_faults};
 pub use steps::StepResult;
 pub use transactions::{
     Ending, Explanation, FailedTransaction, FatalError, LsoStall, TransactionCounts, TransactionImpact,

@@ -84,6 +84,8 @@ struct Cluster {
     next_sample: Instant,
     /// Whether a simulator has answered for the processes.
     is_simulated: bool,
+    /// Whether samples follow each wait to its cause.
+    diagnoses: bool,
     reads: Reads,
     commits: CommitStalls,
     commit_samples: ChunkedMap<ProcessId, Episodes>,
@@ -124,6 +126,7 @@ impl Recorder {
                 slow_writes: Samples::default(),
                 next_sample: start,
                 is_simulated: false,
+                diagnoses: true,
                 reads: Reads::new(id, &state),
                 commits: CommitStalls::new(id, &state),
                 applications: scenario.has_real_clients().then(|| Applications::new(&state)),
@@ -367,6 +370,13 @@ impl Inspector for Recorder {
     }
 }
 
+/// Makes a recorder only measure from now on. Its figures stay the same, but its causes are of no use.
+pub fn stop_diagnosing(recorder: &mut Recorder) {
+    for cluster in recorder.clusters.all_mut() {
+        cluster.diagnoses = false;
+    }
+}
+
 /// Describes each fault of a simulated run that found no target, and counts the others.
 pub fn untested_faults(recorder: &Recorder) -> (Vec<String>, usize) {
     // The observers of real hosts do not see what a fault hits.
@@ -476,6 +486,12 @@ impl Cluster {
                 ledger,
             });
         }
+        if !self.diagnoses {
+            // Like those of applications, these samples also measure.
+            self.transactions.sample(&diagnosis, &self.state, ledger);
+            return;
+        }
+
         let has_journal = self.applications.as_ref().is_some_and(|it| it.session.is_some());
         let waits = self.writes.open().filter(|(.., since)| !has_journal && now - *since >= SAMPLE / 2);
         for (producer, partition, since) in waits {

@@ -1,7 +1,7 @@
 //! The faults that are active at a moment.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::FaultId;
 
 /// A value for each active fault.
@@ -10,13 +10,13 @@ use faultline_types::id::FaultId;
 /// fault is never active.
 #[derive(Clone, Debug)]
 pub(crate) struct ActiveFaults<T> {
-    active: BTreeMap<FaultId, T>,
-    ended: BTreeSet<FaultId>,
+    active: ChunkedMap<FaultId, T>,
+    ended: ChunkedSet<FaultId>,
 }
 
 impl<T> Default for ActiveFaults<T> {
     fn default() -> Self {
-        Self { active: BTreeMap::new(), ended: BTreeSet::new() }
+        Self { active: ChunkedMap::new(), ended: ChunkedSet::new() }
     }
 }
 

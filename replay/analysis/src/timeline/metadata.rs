@@ -1,8 +1,10 @@
 //! The changes that an operator's steps make to the stored cluster metadata, in ZooKeeper mode and KRaft mode alike.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use faultline_scenario::operation::table::StepKind;
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition, Zxid};
 use faultline_types::kafka::admin::AdminRequest;
 use faultline_types::kafka::assignment::Assignment;
@@ -69,13 +71,13 @@ pub struct Metadata {
     succession: Succession,
     /// Every server reports each transaction, and only the first report counts.
     last_zxid: Zxid,
-    assignments: BTreeMap<TopicPartition, Assignment>,
+    assignments: ChunkedMap<TopicPartition, Assignment>,
     configs: DynamicConfigs,
     /// The replicas that may be elected for each leaderless partition although they are not in its ISR.
     eligible: BTreeMap<TopicPartition, Vec<BrokerId>>,
-    deleted: BTreeSet<Topic>,
+    deleted: ChunkedSet<Topic>,
     /// For each topic that has been deleted, the logs that belong to its new incarnation.
-    new_logs: BTreeMap<Topic, BTreeSet<(ProcessId, u16)>>,
+    new_logs: ChunkedMap<Topic, ChunkedSet<(ProcessId, u16)>>,
 }
 
 impl Metadata {
@@ -241,7 +243,7 @@ impl Metadata {
     fn delete(&mut self, topic: Topic, out: &mut Vec<Change>) {
         if self.deleted.insert(topic) {
             self.eligible.retain(|partition, _| partition.topic != topic);
-            self.new_logs.insert(topic, BTreeSet::new());
+            self.new_logs.insert(topic, ChunkedSet::new());
             out.push(Change::TopicDeleted(topic));
         }
     }
@@ -258,7 +260,7 @@ impl Metadata {
 }
 
 fn stage(before: &Assignment, now: &Assignment) -> Stage {
-    let set = |ids: &[BrokerId]| ids.iter().copied().collect::<BTreeSet<_>>();
+    let set = |ids: &[BrokerId]| ids.iter().copied().collect::<ChunkedSet<_>>();
     match now.is_moving() {
         true => Stage::Started,
         false if before.is_moving() && set(&now.replicas) == set(&before.original()) => Stage::Cancelled,

@@ -16,6 +16,7 @@ use faultline_scenario::operation::Operation;
 use faultline_scenario::scenario::Demonstration;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::application::{Action, ClientInput};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
@@ -34,7 +35,7 @@ use crate::verdict::permanent::{self, Effect, PermanentFaults};
 use crate::verdict::recovery::{LASTING_RELAPSE, Recovery, Watch};
 
 /// Checks one cluster's invariants and expectations, and tracks the state that decides when the run ends.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct RunChecker {
     checker: InvariantChecker,
     defects: Defects,
@@ -60,6 +61,25 @@ pub struct RunChecker {
     guests: Option<(GuestResults, Vec<MetricCheck>)>,
     /// Whether there are servers for the built-in invariants to check.
     has_cluster: bool,
+}
+
+// A derived `clone` is `#[inline]`, so `faultline-run` would compile it at its own, more costly optimisation level.
+impl Clone for RunChecker {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        Self {
+            checker: self.checker.clone(),
+            meter: self.meter.clone(),
+            recovery: self.recovery.clone(),
+            waits: self.waits.clone(),
+            unmet: self.unmet.clone(),
+            acknowledged: self.acknowledged.clone(),
+            permanent: self.permanent.clone(),
+            connect_strings: self.connect_strings.clone(),
+            guests: self.guests.clone(),
+            ..*self
+        }
+    }
 }
 
 /// The results of a run's invariants and expectations.
@@ -616,7 +636,7 @@ fn operations(scenario: &Scenario) -> OperationsInfo {
 
 /// Returns the mean size of real clients' records in the partition where it is largest.
 fn real_record_bytes(scenario: &Scenario) -> Option<u64> {
-    let mut totals = std::collections::BTreeMap::new();
+    let mut totals = ChunkedMap::new();
     for (_, action) in faultline_types::journal::actions(scenario.applications.as_ref()?) {
         let Action::Client(_, ClientInput::Request(_, request)) = action else { continue };
         let Some(produce) = as_produce(&request) else { continue };

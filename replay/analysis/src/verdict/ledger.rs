@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, ProducerId, TopicPartition, ValueId};
 use faultline_types::kafka::protocol::{ErrorCode, RecordBatch};
 use faultline_types::kafka::transaction::events::{StateCause, TxnEvent};
@@ -58,13 +59,13 @@ impl Txn {
 pub(crate) struct Ledger {
     all: Vec<Txn>,
     /// The latest transaction of each application.
-    latest: BTreeMap<ProcessId, usize>,
+    latest: ChunkedMap<ProcessId, usize>,
     /// The transaction that each id's next decision applies to. A zombie's may be newer, but writes nothing.
-    undecided: BTreeMap<TransactionalId, usize>,
+    undecided: ChunkedMap<TransactionalId, usize>,
     /// Runs of consecutive values by their first value: the last value, and the transaction.
     values: BTreeMap<ValueId, (ValueId, usize)>,
-    states: BTreeMap<TransactionalId, Arc<TxnRecord>>,
-    ids: BTreeMap<ProducerId, TransactionalId>,
+    states: ChunkedMap<TransactionalId, Arc<TxnRecord>>,
+    ids: ChunkedMap<ProducerId, TransactionalId>,
 }
 
 impl Ledger {

@@ -34,7 +34,7 @@ enum Part {
 }
 
 /// Checks one mirror.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct MirrorRunChecker {
     name: String,
     target: ClusterId,
@@ -44,6 +44,21 @@ pub struct MirrorRunChecker {
     quiet: Option<Instant>,
     permanent: PermanentFaults,
     damage: MirrorDamage,
+}
+
+// A derived `clone` is `#[inline]`, so `faultline-run` would compile it at its own, more costly optimisation level.
+impl Clone for MirrorRunChecker {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        Self {
+            name: self.name.clone(),
+            parts: self.parts.clone(),
+            checker: self.checker.clone(),
+            permanent: self.permanent.clone(),
+            damage: self.damage.clone(),
+            ..*self
+        }
+    }
 }
 
 /// The results of one mirror.

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::impact::Recorder;
+use faultline_analysis::impact::{Recorder, stop_diagnosing};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_record::record::Record;
@@ -82,15 +82,20 @@ impl Options {
 
 /// Adds the unread parts of the input to a campaign's scenario, so that they reach stored campaigns and shards with it.
 pub fn with_unread(scenario: &str, unread: &[Unread]) -> String {
-    let (options, rest) =
-        scenario.split_at(if scenario.starts_with(HEADER) { scenario.find('\n').map_or(0, |end| end + 1) } else { 0 });
     let lines = unread.iter().map(|unread| {
         format!(
             "{UNREAD}{}\n",
             serde_json::json!(format!("{unread}. {}", Unread::remedies(std::slice::from_ref(unread)).concat()))
         )
     });
-    format!("{options}{}{rest}", String::from_iter(lines))
+    with_comments(scenario, &String::from_iter(lines))
+}
+
+/// Adds comment lines to a campaign's scenario, after the line with its options.
+pub(super) fn with_comments(scenario: &str, lines: &str) -> String {
+    let (options, rest) =
+        scenario.split_at(if scenario.starts_with(HEADER) { scenario.find('\n').map_or(0, |end| end + 1) } else { 0 });
+    format!("{options}{lines}{rest}")
 }
 
 /// Describes the unread parts of a campaign's input. If there are any, its schedules ran on assumed values.
@@ -206,5 +211,9 @@ fn run_recorded(
     diagnoses: bool,
     run: &mut dyn FnMut(&mut dyn Observer) -> Finished,
 ) -> Finished {
-    if diagnoses { run(&mut Inspecting(recorder)) } else { run(&mut |seen: &Observed| recorder.observe(seen)) }
+    if diagnoses {
+        return run(&mut Inspecting(recorder));
+    }
+    stop_diagnosing(recorder);
+    run(&mut |seen: &Observed| recorder.observe(seen))
 }

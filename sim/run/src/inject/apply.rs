@@ -1,6 +1,5 @@
 //! Applies each kind of fault to the simulation.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_cluster::kafka;
@@ -16,6 +15,7 @@ use faultline_engine::net::rule::{Effect, PortFilter, Rule, RuleId};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::{Fault, Route};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{HostId, Port, ProcessId};
 use faultline_types::observation::FaultScope;
 use faultline_types::time::Span;
@@ -355,7 +355,7 @@ pub(super) fn add_rules(
     ports: &PortFilter,
     effect: Effect,
 ) -> Vec<RuleId> {
-    let mut receivers: BTreeMap<HostId, Vec<HostId>> = BTreeMap::new();
+    let mut receivers: ChunkedMap<HostId, Vec<HostId>> = ChunkedMap::new();
     for (from, to) in links {
         receivers.entry(*from).or_default().push(*to);
     }
@@ -363,7 +363,7 @@ pub(super) fn add_rules(
     if !matches!(effect, Effect::Netem(Netem { shared: true, .. })) {
         return receivers.into_iter().map(|(from, to)| rule(vec![from], to)).collect();
     }
-    let mut senders: BTreeMap<Vec<HostId>, Vec<HostId>> = BTreeMap::new();
+    let mut senders: ChunkedMap<Vec<HostId>, Vec<HostId>> = ChunkedMap::new();
     for (from, to) in receivers {
         senders.entry(to).or_default().push(from);
     }

@@ -11,8 +11,6 @@ pub(crate) mod operator;
 mod quorum;
 mod sources;
 
-use std::collections::BTreeMap;
-
 use faultline_cluster::node::Node;
 use faultline_cluster::zk::server::Ensemble;
 use faultline_engine::disk::DiskFault;
@@ -21,6 +19,7 @@ use faultline_engine::net::resolver::Answer;
 use faultline_engine::net::rule::{Effect, PortFilter, RuleId};
 use faultline_scenario::fault::Fault;
 use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, FaultId, HostId, ProcessId};
 use faultline_types::observation::{FaultScope, Observation};
 use faultline_types::time::{Instant, Span};
@@ -110,25 +109,25 @@ pub(crate) struct Injector {
     faults: Vec<Timed>,
     start: Instant,
     /// Future steps by time; simultaneous ones in [`Step`]'s order.
-    steps: BTreeMap<(Instant, Step), ()>,
-    undo: BTreeMap<usize, Vec<Undo>>,
+    steps: ChunkedMap<(Instant, Step), ()>,
+    undo: ChunkedMap<usize, Vec<Undo>>,
     /// The first of each run of consecutive rules that a fault has added.
-    first_rules: BTreeMap<RuleId, FaultId>,
-    cycles: BTreeMap<usize, Cycle>,
+    first_rules: ChunkedMap<RuleId, FaultId>,
+    cycles: ChunkedMap<usize, Cycle>,
     /// Number of faults that keep each target down, paused or powered off. The target is released when the last of
     /// these faults ends.
-    holds: BTreeMap<Hold, u32>,
+    holds: ChunkedMap<Hold, u32>,
     /// Clients whose DNS name points to another cluster, each with its counterpart there.
-    away: BTreeMap<ProcessId, ProcessId>,
+    away: ChunkedMap<ProcessId, ProcessId>,
     /// Processing time of one input for each process, summed over the active faults.
-    busy: BTreeMap<ProcessId, Span>,
+    busy: ChunkedMap<ProcessId, Span>,
     /// Disk capacity under disk-full faults. The smallest capacity applies.
-    room: BTreeMap<HostId, Stacked<u64>>,
+    room: ChunkedMap<HostId, Stacked<u64>>,
     /// Clock drift under faults, in parts per billion. Drifts add up.
-    drift: BTreeMap<HostId, Stacked<i32>>,
+    drift: ChunkedMap<HostId, Stacked<i32>>,
     /// Pending changes of the metadata quorum's voters.
-    voter_requests: BTreeMap<usize, quorum::VoterRequest>,
-    operators: BTreeMap<ClusterId, Operator>,
+    voter_requests: ChunkedMap<usize, quorum::VoterRequest>,
+    operators: ChunkedMap<ClusterId, Operator>,
 }
 
 /// A host's base value, with the contributions of the active faults.
@@ -168,8 +167,8 @@ enum Hold {
 impl Injector {
     /// Creates an injector for a schedule whose times count from `start`, the end of the warm-up.
     pub(crate) fn new(schedule: &Schedule, start: Instant, clusters: &Members) -> Self {
-        let mut steps = BTreeMap::new();
-        let mut operators: BTreeMap<ClusterId, Operator> = BTreeMap::new();
+        let mut steps = ChunkedMap::new();
+        let mut operators: ChunkedMap<ClusterId, Operator> = ChunkedMap::new();
         // A fault that ends must not start a process that waits for the operator.
         let waiting =
             clusters.all().iter().flat_map(|it| it.deployment.own().filter(|p| awaits_operator(&it.scenario, p)));
@@ -191,16 +190,16 @@ impl Injector {
             faults: schedule.faults.clone(),
             start,
             steps,
-            undo: BTreeMap::new(),
-            first_rules: BTreeMap::new(),
-            cycles: BTreeMap::new(),
+            undo: ChunkedMap::new(),
+            first_rules: ChunkedMap::new(),
+            cycles: ChunkedMap::new(),
             holds: waiting.map(|process| (Hold::Down(process.id), 1)).collect(),
             operators,
-            away: BTreeMap::new(),
-            busy: BTreeMap::new(),
-            room: BTreeMap::new(),
-            drift: BTreeMap::new(),
-            voter_requests: BTreeMap::new(),
+            away: ChunkedMap::new(),
+            busy: ChunkedMap::new(),
+            room: ChunkedMap::new(),
+            drift: ChunkedMap::new(),
+            voter_requests: ChunkedMap::new(),
         }
     }
 

@@ -38,6 +38,7 @@ use crate::guests::WithGuests;
 use crate::inject::Injector;
 use crate::lead_in::LeadIn;
 use crate::member::{Members, Verdicts};
+use crate::meter::Meter;
 use crate::monitor::Monitors;
 
 /// Interval between checkpoints, and between checks of the liveness invariants.
@@ -79,6 +80,7 @@ pub struct Run {
     beyond_violations: bool,
     /// The outcome at the first violation, if the run continued past it.
     first_end: Option<Outcome>,
+    meter: Meter,
 }
 
 // A derived `clone` is `#[inline]`, so every crate that copies a run would compile it again for every checker.
@@ -96,6 +98,7 @@ impl Clone for Run {
             feeder: self.feeder.clone(),
             clusters: self.clusters.clone(),
             first_end: self.first_end.clone(),
+            meter: Meter::default(),
             ..*self
         }
     }
@@ -210,6 +213,7 @@ impl Run {
             faults_end,
             beyond_violations: false,
             first_end: None,
+            meter: Meter::default(),
             least_unread: u64::MAX,
         }
     }
@@ -408,7 +412,9 @@ impl Run {
         }
         let due = self.due();
         let Self { sim, clusters, .. } = self;
+        let before = sim.events().queued;
         if sim.step(due.min(limit), &mut CheckingObserver { clusters, watcher }) {
+            self.meter.events += sim.events().queued - before;
             self.is_complete = false;
             return true;
         }
@@ -421,6 +427,7 @@ impl Run {
 
     fn run_until(&mut self, until: Instant, watcher: &mut dyn Observer) {
         let Self { sim, clusters, injector, .. } = self;
+        let before = sim.events().queued;
         while let Some(at) = watcher.inspector().map(|it| it.next_inspection()).filter(|at| *at < until) {
             waits::enable(sim);
             sim.run_until(at, &mut CheckingObserver { clusters, watcher });
@@ -429,6 +436,7 @@ impl Run {
             }
         }
         sim.run_until(until, &mut CheckingObserver { clusters, watcher });
+        self.meter.events += sim.events().queued - before;
         self.is_complete = true;
     }
 

@@ -5,6 +5,7 @@ mod real;
 use std::collections::BTreeMap;
 
 use faultline_scenario::deployment::ProcessKind;
+use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
 use faultline_types::kafka::group::offsets_partition;
 use faultline_types::kafka::transaction::events::TxnEvent;
@@ -26,7 +27,7 @@ pub(super) struct CommitStalls {
     cluster: ClusterId,
     /// `offsets.topic.num.partitions`.
     offsets_partitions: u32,
-    members: BTreeMap<ProcessId, Member>,
+    members: ChunkedMap<ProcessId, Member>,
     real: RealMembers,
     ended: Vec<Period>,
 }
@@ -54,7 +55,7 @@ impl CommitStalls {
         Self {
             cluster,
             offsets_partitions: broker.map_or(1, |it| it.config.offsets_topic_num_partitions),
-            members: BTreeMap::new(),
+            members: ChunkedMap::new(),
             real: RealMembers::default(),
             ended: Vec::new(),
         }

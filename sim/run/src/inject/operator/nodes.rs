@@ -1,13 +1,13 @@
 //! The operator's actions on brokers and controllers: stopping, starting, and installing binaries and properties.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_cluster::kafka::broker;
 use faultline_cluster::kafka::kraft::server::{self, Controller};
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Kafka, effective_properties};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::dynamic_config::Properties;
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
@@ -45,17 +45,17 @@ pub(super) enum NodeAction {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Nodes {
     /// The cluster's definition as each changed node now has it.
-    installed: BTreeMap<BrokerId, Kafka>,
-    added: BTreeSet<BrokerId>,
-    removed: BTreeSet<BrokerId>,
+    installed: ChunkedMap<BrokerId, Kafka>,
+    added: ChunkedSet<BrokerId>,
+    removed: ChunkedSet<BrokerId>,
     /// Brokers that now run on their replacement hosts.
-    replaced: BTreeSet<BrokerId>,
+    replaced: ChunkedSet<BrokerId>,
     /// Whether a migration's controllers have been started and not removed.
     pub(super) has_quorum: bool,
     /// The modes that a migration has given to nodes.
-    modes: BTreeMap<BrokerId, NodeMode>,
+    modes: ChunkedMap<BrokerId, NodeMode>,
     /// Brokers that were configured for a quorum that has since been removed.
-    outdated: BTreeSet<BrokerId>,
+    outdated: ChunkedSet<BrokerId>,
 }
 
 impl Nodes {

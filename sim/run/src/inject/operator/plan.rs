@@ -1,10 +1,10 @@
 //! Decisions that an operator derives from a description of the cluster: conditions, throttles and replica moves.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultline_scenario::operation::Condition;
 use faultline_scenario::workload::Workload;
 use faultline_scenario::{Scenario, placement};
+use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::assignment::except;
@@ -64,9 +64,9 @@ pub(super) fn throttles(
     moves: &Moves,
     rate: u64,
     described: &[PartitionLeadership],
-) -> BTreeMap<Resource, PropertyChanges> {
-    let current: BTreeMap<_, _> = described.iter().map(|it| (it.partition, &it.replicas)).collect();
-    let mut configs: BTreeMap<Resource, PropertyChanges> = BTreeMap::new();
+) -> ChunkedMap<Resource, PropertyChanges> {
+    let current: ChunkedMap<_, _> = described.iter().map(|it| (it.partition, &it.replicas)).collect();
+    let mut configs: ChunkedMap<Resource, PropertyChanges> = ChunkedMap::new();
     for (id, target) in moves {
         let Some(sources) = current.get(id) else { continue };
         for (side, brokers) in [(Throttle::Leader, &sources[..]), (Throttle::Follower, &except(target, sources))] {
@@ -91,12 +91,12 @@ pub(super) fn drain(
     scenario: &Scenario,
 ) -> Result<Moves, String> {
     let rack = |id: BrokerId| scenario.cluster.kafka.broker(id).and_then(|broker| broker.config.rack.as_ref());
-    let mut load: BTreeMap<BrokerId, usize> = BTreeMap::new();
+    let mut load: ChunkedMap<BrokerId, usize> = ChunkedMap::new();
     described.iter().flat_map(|it| it.replicas.iter()).for_each(|id| *load.entry(*id).or_default() += 1);
     let mut moves = Moves::new();
     for PartitionLeadership { partition, replicas, .. } in described.iter().filter(|it| it.replicas.contains(&leaving))
     {
-        let used: BTreeSet<_> = replicas.iter().filter_map(|id| Some(&rack(*id)?.0)).collect();
+        let used: ChunkedSet<_> = replicas.iter().filter_map(|id| Some(&rack(*id)?.0)).collect();
         let cost = |id: &BrokerId| {
             let is_used = rack(*id).is_some_and(|rack| used.contains(&rack.0));
             (rack(*id) != rack(leaving), is_used, load.get(id).copied().unwrap_or(0))

@@ -7,7 +7,7 @@ use super::*;
 fn check(defects: &[Defect], script: fn(&[Defect], u64) -> Vec<String>) {
     let sweep = |defects: &[Defect]| -> Vec<String> { (0..1_200).flat_map(|step| script(defects, step)).collect() };
     assert_eq!(sweep(&[]), Vec::<String>::new(), "without the bug");
-    assert_ne!(sweep(defects), Vec::<String>::new(), "with {defects:?}");
+    assert!((0..1_200).any(|step| !script(defects, step).is_empty()), "with {defects:?}");
 }
 
 /// A follower acknowledges NEWLEADER, which commits transactions that only the old leader had until then. Then both
