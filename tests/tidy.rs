@@ -118,3 +118,18 @@ fn the_deterministic_core_has_no_clock_io_floating_point_or_unordered_map() {
     }
     assert_eq!(found, Vec::<String>::new());
 }
+
+#[test]
+fn the_dist_profile_inherits_no_optimisation_for_size() {
+    let manifest = fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let packages = |profile: &str, levels: &[&str]| -> BTreeSet<&str> {
+        let header = format!("[profile.{profile}.package]");
+        let lines =
+            manifest.lines().skip_while(|line| *line != header).skip(1).take_while(|line| !line.starts_with('['));
+        let overrides = lines.filter_map(|line| line.split_once(".opt-level = "));
+        overrides.filter(|(_, level)| levels.contains(level)).map(|(name, _)| name).collect()
+    };
+    let small = packages("release", &["\"s\"", "\"z\""]);
+    assert!(!small.is_empty());
+    assert_eq!(small, packages("dist", &["3"]));
+}

@@ -145,8 +145,9 @@ impl Deployment<'_> {
             if let Some(group) = of("group_vars") {
                 overlay(&mut inventory.group(&group).of_files, variables);
             } else if let Some(name) = of("host_vars") {
-                let host = inventory.hosts.iter_mut().find(|host| host.name == name);
-                host.into_iter().for_each(|host| overlay(&mut host.variables, variables.clone()));
+                if let Some(host) = inventory.host_mut(&name) {
+                    overlay(&mut host.variables, variables);
+                }
             } else if path.contains("defaults/") {
                 overlay(&mut defaults, variables);
             } else {
@@ -228,10 +229,10 @@ impl Deployment<'_> {
         let mut all = Variables::new();
         if !host.is_empty() {
             all = facts(host);
-            let groups = self.inventory.groups.iter().map(|group| group.name.as_str());
+            let groups = self.inventory.groups_of(host).into_iter();
             all.insert(
                 "group_names".to_owned(),
-                groups.filter(|name| self.inventory.members(name).contains(&host)).collect(),
+                groups.map(|group| self.inventory.groups[group].name.as_str()).collect(),
             );
         }
         all.extend(shared.clone());
@@ -274,8 +275,9 @@ impl Deployment<'_> {
             own = named;
         }
         let mut hosts: Vec<&str> = Vec::new();
+        let mut seen = std::collections::BTreeSet::new();
         for host in own.into_iter().flat_map(|name| self.inventory.members(name)) {
-            if !hosts.contains(&host) {
+            if seen.insert(host) {
                 hosts.push(host);
             }
         }
@@ -685,12 +687,13 @@ fn facts(host: &str) -> Variables {
 /// Maps each name or address that belongs to exactly one machine to that machine's canonical name.
 fn aliases(known: &BTreeMap<String, Variables>) -> BTreeMap<String, String> {
     // Entries with the same SSH address and port are one machine, listed once per service.
-    let machine = |host: &'_ String| {
-        let way = ssh_target(&known[host]);
-        let first = known.iter().find(|(_, other)| way.is_some() && ssh_target(other) == way);
-        first.map_or(host, |(name, _)| name).clone()
-    };
-    let machines: BTreeMap<String, String> = known.keys().map(|host| (host.clone(), machine(host))).collect();
+    let mut first_by_target = BTreeMap::new();
+    let mut machines: BTreeMap<String, String> = BTreeMap::new();
+    for (host, variables) in known {
+        let machine = ssh_target(variables).map_or(host, |target| *first_by_target.entry(target).or_insert(host));
+        machines.insert(host.clone(), machine.clone());
+    }
+
     let mut aliases: BTreeMap<&str, BTreeSet<&String>> = BTreeMap::new();
     for (host, variables) in known {
         for (name, value) in variables {

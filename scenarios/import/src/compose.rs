@@ -1,6 +1,6 @@
 //! Imports Docker Compose files: their services and the files they refer to.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::yaml::node::{Key, Node, Value};
 
@@ -42,13 +42,15 @@ pub(super) fn read(
     let project = Project::load(files, read_file, findings);
     let mut variables: Variables = [("PWD".to_owned(), ".".to_owned())].into();
     variables.extend(read_file(".env").iter().flat_map(|text| variables::read(text)));
-    let mut reader = Reader { project: &project, variables, read_file, findings, unread: Vec::new() };
+    let mut reader =
+        Reader { project: &project, index: Index::of(&project), variables, read_file, findings, unread: Vec::new() };
     let mut containers: Vec<(Container, bool)> = Vec::new();
     let mut aliases: BTreeMap<String, String> = BTreeMap::new();
     let mut replicators = Vec::new();
+    let mut names = BTreeSet::new();
     for part in project.parts.iter().filter(|part| part.runs) {
         for (key, node) in services(&part.node).map_or(&[][..], Node::entries) {
-            if containers.iter().any(|(container, _)| container.name == key.name) {
+            if !names.insert(&key.name) {
                 continue;
             }
             if let Value::Scalar(text) = &node.value {
@@ -96,9 +98,38 @@ const APACHE_CONFIG_DIR: &str = "/mnt/shared/config";
 /// File names that identify a broker or ZooKeeper configuration in any directory.
 const CONFIGURATIONS: &[&str] = &["/server.properties", "/zoo.cfg", "/zookeeper.properties"];
 
+/// The services of a project, indexed so that reading each one does not search the others.
+#[derive(Default)]
+struct Index<'a> {
+    /// By the address of their document, since paths can repeat, and their name.
+    services: BTreeMap<(*const Part, &'a str), &'a Node>,
+    /// The first that builds each image.
+    builders: BTreeMap<&'a str, &'a Node>,
+}
+
+impl<'a> Index<'a> {
+    fn of(project: &'a Project) -> Self {
+        let mut index = Self::default();
+        for part in &project.parts {
+            for (key, node) in services(&part.node).map_or(&[][..], Node::entries) {
+                index.services.entry((std::ptr::from_ref(part), &key.name)).or_insert(node);
+                if let (Some(_), Some(image)) = (node.get("build"), node.text("image")) {
+                    index.builders.entry(image).or_insert(node);
+                }
+            }
+        }
+        index
+    }
+
+    fn service(&self, part: &'a Part, name: &'a str) -> Option<(&'a Part, &'a Node)> {
+        Some((part, *self.services.get(&(std::ptr::from_ref(part), name))?))
+    }
+}
+
 /// Reader of services and the files they refer to.
 struct Reader<'a, 'f> {
     project: &'a Project,
+    index: Index<'a>,
     variables: Variables,
     read_file: Beside<'a>,
     findings: &'f mut Findings,
@@ -201,17 +232,14 @@ impl<'a> Reader<'a, '_> {
 
     /// Returns the service that builds this service's image.
     fn builder(&self, layers: &[&Node]) -> Option<&'a Node> {
-        let image = text_of(layers, "image")?;
-        let all = self.project.parts.iter().filter_map(|part| services(&part.node)).flat_map(Node::entries);
-        all.map(|(_, node)| node).find(|node| node.get("build").is_some() && node.text("image") == Some(image))
+        self.index.builders.get(text_of(layers, "image")?).copied()
     }
 
     /// Returns the definitions of a service and of the services it extends, last file first.
-    fn layers(&self, name: &str) -> Vec<&'a Node> {
+    fn layers(&self, name: &'a str) -> Vec<&'a Node> {
         let mut layers: Vec<&'a Node> = Vec::new();
         for part in self.project.parts.iter().rev().filter(|part| part.runs) {
-            let mut next: Option<(&'a Part, &'a Node)> =
-                services(&part.node).and_then(|all| Some((part, all.get(name)?)));
+            let mut next = self.index.service(part, name);
             while let Some((part, node)) = next.take() {
                 if layers.iter().any(|layer| std::ptr::eq(*layer, node)) {
                     break;
@@ -220,7 +248,7 @@ impl<'a> Reader<'a, '_> {
                 let Some(extends) = node.get("extends") else { break };
                 let base = extends.scalar().or(extends.text("service"));
                 let home = self.project.home(part, extends);
-                next = home.zip(base).and_then(|(home, base)| Some((home, services(&home.node)?.get(base)?)));
+                next = home.zip(base).and_then(|(home, base)| self.index.service(home, base));
             }
         }
         layers

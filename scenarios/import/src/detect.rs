@@ -11,6 +11,11 @@ use crate::{
     written,
 };
 
+/// Returns whether a text is a scenario that `sim import` wrote, by the summary in its first line.
+pub(crate) fn is_earlier_import(text: &str) -> bool {
+    text.starts_with("# topology: ") && text.contains("\ntopology:\n")
+}
+
 /// The kind of an imported file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {

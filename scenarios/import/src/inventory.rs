@@ -1,6 +1,7 @@
 //! Parses Ansible inventories: hosts, groups and their variables.
 
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::limits::Limits;
 use faultline_scenario::yaml::node::Value as Held;
@@ -23,14 +24,18 @@ pub(super) struct Host {
     pub(super) file: String,
     pub(super) line: usize,
     pub(super) variables: Variables,
+    /// Positions of the groups that list it.
+    groups: BTreeSet<usize>,
 }
 
 /// A group of hosts.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Group {
     pub(super) name: String,
-    hosts: Vec<String>,
-    children: Vec<String>,
+    /// Positions of its own hosts, and of the groups directly below and above it.
+    hosts: Vec<usize>,
+    children: Vec<usize>,
+    parents: Vec<usize>,
     /// The variables in the inventory itself.
     pub(super) variables: Variables,
     /// Those in `group_vars`.
@@ -42,6 +47,11 @@ pub(super) struct Group {
 pub(super) struct Inventory {
     pub(super) hosts: Vec<Host>,
     pub(super) groups: Vec<Group>,
+    /// The position of each host and group by its name. A company's inventory has thousands of both.
+    host_positions: BTreeMap<String, usize>,
+    group_positions: BTreeMap<String, usize>,
+    /// The result of [`Self::depths`], until a group is added or moved.
+    depths: OnceCell<Vec<usize>>,
     /// Limits that were reached. The copies of an inventory share them.
     pub(super) limits: Limits<Origin>,
 }
@@ -107,9 +117,7 @@ impl Inventory {
             }
             match part {
                 "children" => {
-                    let child = line.split_whitespace().next().unwrap_or_default().to_owned();
-                    self.group(&child);
-                    self.group(&group).children.push(child);
+                    self.add_child(&group, line.split_whitespace().next().unwrap_or_default());
                 }
                 "vars" => {
                     let (name, value) = line.split_once('=').unwrap_or((line, ""));
@@ -146,7 +154,7 @@ impl Inventory {
             }
         }
         for (key, child) in node.get("children").map(Node::entries).unwrap_or_default() {
-            self.group(name).children.push(key.name.clone());
+            self.add_child(name, &key.name);
             self.add_group(file, &key.name, child);
         }
     }
@@ -163,23 +171,47 @@ impl Inventory {
     }
 
     fn add(&mut self, name: &str, group: &str, file: &str, line: usize, variables: Variables) {
-        match self.hosts.iter_mut().find(|host| host.name == name) {
+        let position = *self.host_positions.entry(name.to_owned()).or_insert(self.hosts.len());
+        match self.hosts.get_mut(position) {
             Some(host) => overlay(&mut host.variables, variables),
-            None => self.hosts.push(Host { name: name.to_owned(), file: file.to_owned(), line, variables }),
+            None => self.hosts.push(Host {
+                name: name.to_owned(),
+                file: file.to_owned(),
+                line,
+                variables,
+                groups: BTreeSet::new(),
+            }),
         }
-        let members = &mut self.group(group).hosts;
-        if !members.iter().any(|member| member == name) {
-            members.push(name.to_owned());
+        let group = self.group_position(group);
+        if self.hosts[position].groups.insert(group) {
+            self.groups[group].hosts.push(position);
         }
+    }
+
+    fn add_child(&mut self, parent: &str, child: &str) {
+        let (parent, child) = (self.group_position(parent), self.group_position(child));
+        self.groups[parent].children.push(child);
+        self.groups[child].parents.push(parent);
+        self.depths.take();
+    }
+
+    fn group_position(&mut self, name: &str) -> usize {
+        *self.group_positions.entry(name.to_owned()).or_insert_with(|| {
+            self.depths.take();
+            self.groups.push(Group { name: name.to_owned(), ..Group::default() });
+            self.groups.len() - 1
+        })
     }
 
     /// Returns the named group, creating it if necessary.
     pub(super) fn group(&mut self, name: &str) -> &mut Group {
-        let at = self.groups.iter().position(|group| group.name == name).unwrap_or_else(|| {
-            self.groups.push(Group { name: name.to_owned(), ..Group::default() });
-            self.groups.len() - 1
-        });
-        &mut self.groups[at]
+        let position = self.group_position(name);
+        &mut self.groups[position]
+    }
+
+    /// Returns the named host.
+    pub(super) fn host_mut(&mut self, name: &str) -> Option<&mut Host> {
+        Some(&mut self.hosts[*self.host_positions.get(name)?])
     }
 
     /// Returns the hosts of a group and of its descendants.
@@ -187,40 +219,57 @@ impl Inventory {
         if name == "all" {
             return self.hosts.iter().map(|host| host.name.as_str()).collect();
         }
-        let mut names = vec![name];
-        let mut next = 0;
-        let mut members: Vec<&str> = Vec::new();
-        while let Some(name) = names.get(next) {
-            next += 1;
-            let Some(group) = self.groups.iter().find(|group| group.name == *name) else { continue };
-            for child in &group.children {
-                if !names.contains(&child.as_str()) {
-                    names.push(child);
-                }
-            }
-            for host in &group.hosts {
-                if !members.contains(&host.as_str()) {
-                    members.push(host);
+        let first = Vec::from_iter(self.group_positions.get(name).copied());
+        let mut seen = BTreeSet::new();
+        let mut members = Vec::new();
+        for group in self.reachable(first, |group| &group.children) {
+            for host in &self.groups[group].hosts {
+                if seen.insert(*host) {
+                    members.push(self.hosts[*host].name.as_str());
                 }
             }
         }
         members
     }
 
-    /// Returns the length of the longest chain of groups from `all` to each group.
-    fn depths(&self) -> BTreeMap<&str, usize> {
-        let mut depths: BTreeMap<&str, usize> =
-            self.groups.iter().map(|group| (group.name.as_str(), usize::from(group.name != "all"))).collect();
-        // Ansible refuses cycles. Here they end with the number of rounds.
-        for _ in 0..self.groups.len() {
-            let before = depths.clone();
-            for group in &self.groups {
-                for child in &group.children {
-                    depths.entry(child).and_modify(|depth| *depth = (*depth).max(before[group.name.as_str()] + 1));
+    /// Returns the positions of the groups that a host is a member of, in ascending order.
+    pub(super) fn groups_of(&self, host: &str) -> Vec<usize> {
+        let Some(host) = self.host_positions.get(host) else { return Vec::new() };
+        let mut groups = self.reachable(self.hosts[*host].groups.iter().copied().collect(), |group| &group.parents);
+        groups.extend(self.group_positions.get("all"));
+        groups.sort_unstable();
+        groups.dedup();
+        groups
+    }
+
+    /// Adds the groups that `next` leads to, breadth first.
+    fn reachable(&self, mut groups: Vec<usize>, next: fn(&Group) -> &[usize]) -> Vec<usize> {
+        let mut seen = BTreeSet::from_iter(groups.iter().copied());
+        let mut visited = 0;
+        while let Some(group) = groups.get(visited).copied() {
+            visited += 1;
+            for other in next(&self.groups[group]) {
+                if seen.insert(*other) {
+                    groups.push(*other);
                 }
             }
-            if depths == before {
-                break;
+        }
+        groups
+    }
+
+    /// Returns the length of the longest chain of groups from `all` to each group.
+    fn depths(&self) -> Vec<usize> {
+        let mut depths = Vec::from_iter(self.groups.iter().map(|group| usize::from(group.name != "all")));
+        // A group is visited after all of its parents. Ansible refuses cycles, and here their groups are never visited.
+        let mut unvisited_parents = Vec::from_iter(self.groups.iter().map(|group| group.parents.len()));
+        let mut ready = Vec::from_iter((0..self.groups.len()).filter(|group| unvisited_parents[*group] == 0));
+        while let Some(group) = ready.pop() {
+            for &child in &self.groups[group].children {
+                depths[child] = depths[child].max(depths[group] + 1);
+                unvisited_parents[child] -= 1;
+                if unvisited_parents[child] == 0 {
+                    ready.push(child);
+                }
             }
         }
         depths
@@ -229,13 +278,15 @@ impl Inventory {
     /// Returns a host's variables, in the precedence of Ansible's `VariableManager.get_vars`: groups in the inventory,
     /// groups in `group_vars`, and the host. Groups are sorted by depth, priority and name (`sort_groups`).
     pub(super) fn variables(&self, host: &Host) -> Variables {
-        let depths = self.depths();
-        let is_member = |group: &&Group| group.name == "all" || self.members(&group.name).contains(&host.name.as_str());
-        let mut groups: Vec<&Group> = self.groups.iter().filter(is_member).collect();
-        groups.sort_by_key(|group| {
+        let depths = self.depths.get_or_init(|| self.depths());
+        let mut positions = self.groups_of(&host.name);
+        positions.sort_by_key(|position| {
+            let group = &self.groups[*position];
             let priority = group.variables.get("ansible_group_priority").and_then(Value::as_i64).unwrap_or(1);
-            (depths[group.name.as_str()], priority, &group.name)
+            (depths[*position], priority, &group.name)
         });
+        let groups = Vec::from_iter(positions.into_iter().map(|position| &self.groups[position]));
+
         let mut all = Variables::new();
         for layer in groups.iter().map(|group| &group.variables).chain(groups.iter().map(|group| &group.of_files)) {
             overlay(&mut all, layer.clone());

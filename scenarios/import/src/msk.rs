@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use faultline_scenario::NotSimulated;
 use faultline_scenario::census::{Fact, Platform};
 use faultline_scenario::yaml::node::Node;
-use hcl::edit::expr::Expression;
-use hcl::edit::structure::Block;
+use hcl_edit::expr::Expression;
+use hcl_edit::structure::Block;
 
 use super::fields::Fields;
 use super::findings::Hidden;

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use faultline_scenario::yaml::node::{Key, Node, Position, Value};
-use hcl::edit::expr::{Expression, ObjectKey, TraversalOperator};
-use hcl::edit::structure::{Block, Body, Structure};
-use hcl::edit::template::Element;
-use hcl::edit::visit::{Visit, visit_expr};
-use hcl::edit::{Decorated, Span};
+use hcl_edit::expr::{Expression, ObjectKey, TraversalOperator};
+use hcl_edit::structure::{Block, Body, Structure};
+use hcl_edit::template::Element;
+use hcl_edit::visit::{Visit, visit_expr};
+use hcl_edit::{Decorated, Span};
 
 use super::project::{normal, sibling_path};
 use super::{Beside, Findings, Place};
@@ -46,7 +46,7 @@ impl File {
         // The parser does not accept blanks after the delimiters of a here-document.
         let text: String =
             text.trim_start_matches('\u{feff}').lines().flat_map(|line| [line.trim_end(), "\n"]).collect();
-        let body = hcl::edit::parser::parse_body(&text).map_err(|error| {
+        let body = hcl_edit::parser::parse_body(&text).map_err(|error| {
             let place = Place { file: name, line: error.location().line() };
             findings.error(place, format!("not valid HCL: {}", error.message()));
         });

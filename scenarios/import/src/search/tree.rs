@@ -245,6 +245,10 @@ fn read(storage: &dyn Storage, path: PathBuf) -> Option<Entry> {
         }
         Err(_) => return None,
     };
+    // An earlier import quotes the settings that it assumed, which are no statements of the user.
+    if crate::detect::is_earlier_import(&text) {
+        return None;
+    }
     // These refer to other files, and need not mention Kafka themselves.
     let is_index = ["chart.", "kustomization.", "compose", "docker-compose", "values", "hosts", "inventory", "site."];
     let is_index = is_index.iter().any(|start| name.starts_with(start)) || is_terraform(&name);
