@@ -52,6 +52,7 @@ fn text_of(file: &Path, name: &str) -> Result<String, String> {
         return library::find(name).map(|entry| entry.text.to_owned());
     }
     let path = file.parent().unwrap_or(Path::new("")).join(name);
+    crate::writer::ledger::add_input(&path).map_err(|collision| collision.to_string())?;
     let bytes = std::fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?;
     encoding::decode(&bytes).map_err(|error| format!("{}: {error}", path.display()))
 }

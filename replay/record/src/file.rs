@@ -13,16 +13,21 @@
 //!
 //! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files
 //! stay readable as the models change. Files of formats 3 and 4 are migrated when they are read.
+//!
+//! Next to the record's fields, the body may have an `origin`: the user's scenario, if the run had a reduced form of its
+//! cluster. A replay does not need it.
 
 use std::hash::Hasher;
 use std::path::{Path, PathBuf};
 
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, Seeds};
 use faultline_types::fingerprint::Fingerprint;
-use serde::Deserialize;
-use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use crate::record::Record;
+use crate::record::{Checkpoint, Outcome, Record};
+use crate::value_reader::ValueReader;
 use crate::{bug_bits, format3};
 
 const MAGIC: &[u8; 8] = b"FAULTLIN";
@@ -30,6 +35,26 @@ const MAGIC: &[u8; 8] = b"FAULTLIN";
 const VERSION: u32 = 5;
 const HEADER: usize = 20;
 const CHECKSUM: usize = 8;
+
+/// The body of a file: the fields of a [`Record`], and those that the released type cannot gain.
+#[derive(Debug, Serialize, Deserialize)]
+struct Body {
+    build: String,
+    scenario: Scenario,
+    seeds: Seeds,
+    schedule: Schedule,
+    checkpoints: Vec<Checkpoint>,
+    outcome: Outcome,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    origin: Option<Scenario>,
+}
+
+impl Body {
+    fn split(self) -> (Record, Option<Scenario>) {
+        let Self { build, scenario, seeds, schedule, checkpoints, outcome, origin } = self;
+        (crate::upgrade::record(Record { build, scenario, seeds, schedule, checkpoints, outcome }), origin)
+    }
+}
 
 /// Why a replay file could not be read or written.
 #[derive(Debug, Error)]
@@ -73,7 +98,15 @@ pub enum FileError {
 /// # Errors
 /// Writing the file failed.
 pub fn write(path: &Path, record: &Record) -> Result<(), FileError> {
-    write_whole(path, &to_bytes(record).map_err(|source| FileError::Io { path: path.to_owned(), source })?)
+    write_with_origin(path, record, None)
+}
+
+/// Like [`write()`], with the scenario that the record's was reduced from.
+///
+/// # Errors
+/// Writing the file failed.
+pub fn write_with_origin(path: &Path, record: &Record, origin: Option<&Scenario>) -> Result<(), FileError> {
+    write_whole(path, &encode(record, origin).map_err(|source| FileError::Io { path: path.to_owned(), source })?)
 }
 
 /// Returns the content of a record's replay file.
@@ -81,8 +114,14 @@ pub fn write(path: &Path, record: &Record) -> Result<(), FileError> {
 /// # Errors
 /// The record cannot be serialised.
 pub fn to_bytes(record: &Record) -> std::io::Result<Vec<u8>> {
+    encode(record, None)
+}
+
+fn encode(record: &Record, origin: Option<&Scenario>) -> std::io::Result<Vec<u8>> {
+    let Record { build, scenario, seeds, schedule, checkpoints, outcome } = record.clone();
+    let fields = Body { build, scenario, seeds, schedule, checkpoints, outcome, origin: origin.cloned() };
     let mut body = Vec::new();
-    ciborium::into_writer(record, &mut body).map_err(|error| std::io::Error::other(error.to_string()))?;
+    ciborium::into_writer(&fields, &mut body).map_err(|error| std::io::Error::other(error.to_string()))?;
     let mut bytes = Vec::with_capacity(HEADER + body.len() + CHECKSUM);
     bytes.extend_from_slice(MAGIC);
     bytes.extend_from_slice(&VERSION.to_le_bytes());
@@ -93,22 +132,12 @@ pub fn to_bytes(record: &Record) -> std::io::Result<Vec<u8>> {
 }
 
 /// Writes a file atomically, leaving nothing behind on failure. An existing special file, such as `/dev/null` or a
-/// pipe, is written to and never replaced.
+/// pipe, is written to and never replaced. A symbolic link is followed.
 ///
 /// # Errors
 /// Writing the file failed.
 pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
-    if std::fs::metadata(path).is_ok_and(|found| !found.is_file()) {
-        return std::fs::write(path, bytes).map_err(|source| FileError::Io { path: path.to_owned(), source });
-    }
-    let mut partial = path.as_os_str().to_owned();
-    partial.push(".partial");
-    let partial = PathBuf::from(partial);
-    std::fs::write(&partial, bytes).and_then(|()| std::fs::rename(&partial, path)).map_err(|source| {
-        // Report the write error, even if the cleanup also fails.
-        let _ = std::fs::remove_file(&partial);
-        FileError::Io { path: path.to_owned(), source }
-    })
+    crate::writer::write(path, bytes).map_err(|source| FileError::Io { path: path.to_owned(), source })
 }
 
 /// Reads a record.
@@ -116,8 +145,16 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
 /// # Errors
 /// The file cannot be read, is not a replay file, has an unsupported format, or is damaged.
 pub fn read(path: &Path) -> Result<Record, FileError> {
+    read_with_origin(path).map(|(record, _)| record)
+}
+
+/// Like [`read`], and also returns the scenario that the record's was reduced from, if the file has one.
+///
+/// # Errors
+/// See [`read`].
+pub fn read_with_origin(path: &Path) -> Result<(Record, Option<Scenario>), FileError> {
     let bytes = std::fs::read(path).map_err(|source| FileError::Io { path: path.to_owned(), source })?;
-    from_bytes(path, &bytes)
+    parse(path, &bytes).map(Body::split)
 }
 
 /// Parses the content of a replay file. `path` is for messages.
@@ -125,7 +162,7 @@ pub fn read(path: &Path) -> Result<Record, FileError> {
 /// # Errors
 /// See [`read`].
 pub fn from_bytes(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
-    parse(path, bytes).map(crate::upgrade::record)
+    parse(path, bytes).map(|body| body.split().0)
 }
 
 /// Returns whether the bytes are a replay file of any version.
@@ -133,7 +170,7 @@ pub fn is_replay(bytes: &[u8]) -> bool {
     bytes.starts_with(MAGIC)
 }
 
-fn parse(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
+fn parse(path: &Path, bytes: &[u8]) -> Result<Body, FileError> {
     let damaged = |how: String| FileError::Damaged { path: path.to_owned(), how };
     if !is_replay(bytes) {
         return Err(FileError::Foreign { path: path.to_owned() });
@@ -163,7 +200,7 @@ fn parse(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
 }
 
 /// Decodes CBOR. Returns the value and the number of bytes read.
-fn cbor<T: DeserializeOwned>(body: &[u8]) -> Result<(T, usize), String> {
+fn cbor(body: &[u8]) -> Result<(ciborium::Value, usize), String> {
     let mut rest = body;
     let value = ciborium::from_reader(&mut rest).map_err(|error| match error {
         ciborium::de::Error::Semantic(_, what) => what,
@@ -173,17 +210,15 @@ fn cbor<T: DeserializeOwned>(body: &[u8]) -> Result<(T, usize), String> {
 }
 
 /// Decodes a body of a supported format. Returns the record and the number of bytes read.
-fn decode(format: u32, body: &[u8]) -> Result<(Record, usize), String> {
+fn decode(format: u32, body: &[u8]) -> Result<(Body, usize), String> {
     let (mut value, used) = match format {
         3 => format3::read(body)?,
-        4 => cbor(body)?,
-        _ => return cbor(body),
+        _ => cbor(body)?,
     };
-    bug_bits::to_names(&mut value)?;
-    // Deserialising the value itself would compile a second reader for every type in a record.
-    let mut migrated = Vec::new();
-    ciborium::into_writer(&value, &mut migrated).map_err(|error| error.to_string())?;
-    Ok((cbor(&migrated)?.0, used))
+    if format < 5 {
+        bug_bits::to_names(&mut value)?;
+    }
+    Ok((Body::deserialize(ValueReader(&value)).map_err(|error| error.to_string())?, used))
 }
 
 /// Returns the build that wrote a body of an unsupported format. Before format 3 this is the body's first value; in
@@ -225,18 +260,6 @@ mod tests {
             let message = error_message(&framed(version, body.len() as u64, &body, checksum(&body)));
             assert!(message.ends_with(&format!("; replay it with {build}")), "{message}");
         }
-    }
-
-    #[cfg(unix)]
-    #[test]
-    fn a_special_file_is_not_replaced() {
-        use std::os::unix::fs::FileTypeExt;
-        let dir = tempfile::tempdir().expect("there is room for a folder");
-        let path = dir.path().join("socket");
-        let _listener = std::os::unix::net::UnixListener::bind(&path).expect("a socket can be made");
-        assert!(write_whole(&path, b"text").is_err(), "a socket cannot be opened as a file");
-        let kind = std::fs::metadata(&path).expect("it is still there").file_type();
-        assert!(kind.is_socket(), "{kind:?}");
     }
 
     fn error_message(bytes: &[u8]) -> String {

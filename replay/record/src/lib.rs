@@ -19,3 +19,5 @@ pub mod shrink;
 pub mod subject;
 pub mod threads;
 mod upgrade;
+mod value_reader;
+pub mod writer;

@@ -109,7 +109,7 @@ fn is_same(path: &Path, other: &Path) -> bool {
 /// Returns the text of a file, or an empty string if it is unreadable. The code that imports the file reports the
 /// error.
 fn read(path: &Path) -> String {
-    input::read(path).unwrap_or_default()
+    faultline_import::Storage::read(&input::Disk, path).unwrap_or_default()
 }
 
 /// Returns whether a file holds Helm values: YAML that is not a Kubernetes object.

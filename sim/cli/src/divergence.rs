@@ -30,6 +30,14 @@ impl<'a> Comparison<'a> {
         Self { file, verdict }
     }
 
+    /// Like [`Self::run`], but saves the simulation if a run of similar inputs has already matched the recording.
+    pub(super) fn run_unless_same(file: &'a ReplayFile, outcome: &Outcome, checkpoints: &[Checkpoint]) -> Self {
+        if *outcome != file.record.outcome {
+            return Self::run(file);
+        }
+        Self { file, verdict: player::compare(&file.record, checkpoints, outcome.clone()) }
+    }
+
     /// Compares a run that the caller has made.
     pub(super) fn of(file: &'a ReplayFile, finished: &Finished, checkpoints: &[Checkpoint]) -> Self {
         // A recording ends at the first violation, even if the run kept going.

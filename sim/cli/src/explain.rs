@@ -28,6 +28,7 @@ use faultline_report::result::RunResult;
 use faultline_report::story::{History, Outline};
 use faultline_report::travel::cause::{self, ExplainedViolation, Link};
 use faultline_run::run::Run;
+use faultline_scenario::deployment::Deployment;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::guest::INVARIANT_PREFIX;
@@ -125,7 +126,15 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     out.flush()?;
     let symptom = violation.and_then(|violation| failure::symptom(&violation.law, &plan.scenario, &result));
     let is_split_brain = symptom == Some(Symptom::SplitBrain);
-    let stories = stories(&plan, &Outline::new(&plan, &finished, &result, &timeline));
+    // Explaining a stall that merely accompanies a violation would distract from the violation.
+    let affected = Affected::worst(&result.impact, &plan.scenario.deployment()).filter(|_| !is_split_brain);
+    let is_violated = invariant.is_some() || violation.is_some_and(|it| it.law.starts_with(INVARIANT_PREFIX));
+    let of_transactions = &result.impact.transactions;
+    let trace = of_transactions.trace.clone().filter(|_| !is_violated || of_transactions.explanation.is_some());
+    let followed = affected.filter(|record| !is_violated && trace.is_none() || record.fate() != "stalled");
+    let deployment = plan.scenario.deployment();
+    let (stories, tracer) =
+        second_pass(&plan, &deployment, &Outline::new(&plan, &finished, &result, &timeline), followed);
     reruns::print_causes(&plan, &finished, &mut result, budget, false, &mut out)?;
     // The causes name a known bug, but only the summary describes it.
     if !result.bugs.is_empty() {
@@ -135,16 +144,11 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     if is_split_brain || violation.is_none() || result.impact.stale_controller_fenced == Some(false) {
         write!(out, "{}", split_brains.text(&result, &timeline))?;
     }
-    // Explaining a stall that merely accompanies a violation would distract from the violation.
-    let affected = Affected::worst(&result.impact, &plan.scenario.deployment()).filter(|_| !is_split_brain);
-    let is_violated = invariant.is_some() || violation.is_some_and(|it| it.law.starts_with(INVARIANT_PREFIX));
-    let of_transactions = &result.impact.transactions;
-    let trace = of_transactions.trace.as_ref().filter(|_| !is_violated || of_transactions.explanation.is_some());
-    if let Some(record) = affected.filter(|record| !is_violated && trace.is_none() || record.fate() != "stalled") {
-        write!(out, "{}", follow(&plan, record, &timeline))?;
+    if let Some((record, tracer)) = followed.zip(tracer) {
+        write!(out, "{}", follow(&plan, record, tracer, &timeline))?;
     }
     if let Some(trace) = trace.filter(|_| !is_split_brain) {
-        write!(out, "{}", follow_transaction(&plan, trace, &timeline))?;
+        write!(out, "{}", follow_transaction(&plan, &trace, &timeline))?;
     }
     let missed = gate::missed(&finished.outcome).map_err(Failure::Input)?;
     let (needed, interrupted) = match is_changeable {
@@ -162,11 +166,24 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
 }
 
-/// Formats the steps that the HTML report shows.
-fn stories(plan: &Plan, outline: &Outline) -> String {
+/// Repeats the run once for all that only its result could select: the steps that the HTML report shows, and the path of
+/// a record.
+fn second_pass<'a>(
+    plan: &Plan,
+    deployment: &'a Deployment,
+    outline: &Outline,
+    record: Option<Affected>,
+) -> (String, Option<Tracer<'a>>) {
     let mut history = History::new(outline, &plan.scenario);
-    let (finished, _) = print::finish(plan.begin(), &mut history);
-    history.stories().iter().map(|story| story.text(finished.start)).collect()
+    let topics = TopicNames::of(&plan.scenario);
+    let mut tracer = record.map(|record| Tracer::new(record, deployment).with_topics(topics));
+    let mut trace = |seen: &Observed| {
+        if let Some(tracer) = &mut tracer {
+            tracer.observe(seen);
+        }
+    };
+    let (finished, _) = print::finish(plan.begin(), &mut Tee(&mut history, &mut trace));
+    (history.stories().iter().map(|story| story.text(finished.start)).collect(), tracer)
 }
 
 /// Formats the events of a transaction, with the faults of that period.
@@ -184,13 +201,11 @@ fn follow_transaction(plan: &Plan, trace: &TransactionTrace, timeline: &[Line]) 
 }
 
 /// Formats the path of a record, with the faults and crashes of that period.
-fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
+fn follow(plan: &Plan, record: Affected, tracer: Tracer<'_>, timeline: &[Line]) -> String {
     let deployment = plan.scenario.deployment();
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let topics = TopicNames::of(&plan.scenario);
     let partition = record.partition_name(&topics);
-    let mut tracer = Tracer::new(record, &deployment).with_topics(topics);
-    print::finish(plan.begin(), &mut |seen: &Observed| tracer.observe(seen));
     let trace = tracer.finish();
     let (Some((first, ..)), Some((last, ..))) = (trace.steps.first(), trace.steps.last()) else { return String::new() };
     let is_context = |line: &&Line| match &line.event {

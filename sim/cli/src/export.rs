@@ -9,7 +9,8 @@ use faultline_experiments::export::{self, Options, Settings, Target};
 use faultline_scenario::Scenario;
 use faultline_types::id::HostId;
 
-use super::{Exit, Failure, experiment, input, output};
+use super::bridge::source::Source;
+use super::{Exit, Failure, experiment, output};
 
 /// Arguments of `sim export`.
 #[derive(Debug, Args)]
@@ -94,7 +95,7 @@ fn target() -> impl TypedValueParser<Value = Target> {
 /// # Errors
 /// The scenario is invalid, or the file cannot be written.
 pub(super) fn export(args: &ExportArgs) -> Result<Exit, Failure> {
-    let (scenario, schedule, ..) = input::schedule(&args.what, args.seed, &args.set)?;
+    let Source { scenario, schedule, .. } = Source::read(&args.what, args.seed, &args.set, None)?;
     crate::guests::refuse(&scenario, "export", "they exist only in the simulation")?;
     if let Some((unknown, _)) = args.name.iter().find(|(name, _)| host_of(&scenario, name).is_none()) {
         let what = "the scenario has no such host or process";

@@ -135,7 +135,12 @@ fn write(args: &ImportArgs, scenario: &Scenario, censuses: &[Census], remarks: &
     faultline_record::file::write_whole(path, file.as_bytes()).map_err(|error| Failure::Input(error.to_string()))?;
     let mut out = output::report(Format::Text);
     remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
-    let run = command(["run", &path.to_string_lossy()]);
-    writeln!(out, "Wrote {}: {}. Run it with `{run}`", path.display(), clusters.join("; "))?;
+    let [run, fuzz] = ["run", "fuzz"].map(|name| command([name, &path.to_string_lossy()]));
+    writeln!(
+        out,
+        "Wrote {}: {}. Run it with `{run}`, or search for failures with `{fuzz}`",
+        path.display(),
+        clusters.join("; ")
+    )?;
     Ok(Exit::Clean)
 }

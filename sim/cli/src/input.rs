@@ -8,16 +8,14 @@ use std::sync::{Mutex, PoisonError};
 
 use faultline_import::{HEAD, Import, Remark, Storage};
 use faultline_record::base;
+use faultline_record::writer::ledger;
 use faultline_report::report::command::command;
 use faultline_scenario::encoding::{self, EncodingError};
-use faultline_scenario::schedule::Schedule;
-use faultline_scenario::start;
-use faultline_scenario::{Scenario, ScenarioError, Seeds};
+use faultline_scenario::{Scenario, ScenarioError};
 
+use super::collisions::{Reading, note_imported};
 use super::command_line;
-use super::replay_file::ReplayFile;
-use super::set::SetArgs;
-use super::{Failure, chart, defects, kustomize};
+use super::{Failure, chart, kustomize};
 
 /// File name that means standard input.
 pub(super) const STANDARD_INPUT: &str = "-";
@@ -103,33 +101,6 @@ pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str)
     base::parse(path, &text).map_err(why)
 }
 
-type Recorded = (Seeds, Option<String>);
-
-/// Returns the scenario, schedule and seed of a replay file, or of a scenario run with `seed`. The default seed is the
-/// first that reproduces the scenario's known bug. The last value has both seeds of a replay file, and the id of its
-/// failure.
-///
-/// # Errors
-/// The input cannot be read, or a flag would change a replay file's run.
-pub(super) fn schedule(
-    what: &str,
-    seed: Option<u64>,
-    set: &SetArgs,
-) -> Result<(Scenario, Schedule, u64, Option<Recorded>), Failure> {
-    if let Some(ReplayFile { record, .. }) = ReplayFile::named(what, seed, !set.set.is_empty())? {
-        let failure = record.outcome.violation.map(|violation| violation.law);
-        return Ok((record.scenario, record.schedule, record.seeds.faults, Some((record.seeds, failure))));
-    }
-    let mut scenario = set.apply(scenario(what)?)?;
-    if start::is_stated(&scenario) {
-        crate::output::print_stderr("warning: the scenario's `start` is left out; real hosts begin as they are");
-        scenario = scenario.in_each_cluster(|one| _ = start::clear(one));
-    }
-    let seed = seed.unwrap_or_else(|| defects::first_schedule(&scenario));
-    let schedule = Schedule::draw(&scenario, seed);
-    Ok((scenario, schedule, seed, None))
-}
-
 /// Returns an error message if the text has no content.
 pub(super) fn empty_file_error(text: &str) -> Option<&'static str> {
     let nothing = ["", "---", "...", "{}", "[]"];
@@ -147,7 +118,8 @@ pub(super) fn empty_file_error(text: &str) -> Option<&'static str> {
 /// # Errors
 /// The file cannot be read or decoded.
 pub(super) fn read(path: &Path) -> Result<String, Failure> {
-    Disk.read(path).map_err(Failure::Input)
+    ledger::add_input(path)?;
+    text(path, encoding::decode).map_err(Failure::Input)
 }
 
 /// Reads a `.properties` file, which may also be in ISO 8859-1.
@@ -155,7 +127,8 @@ pub(super) fn read(path: &Path) -> Result<String, Failure> {
 /// # Errors
 /// The file cannot be read or decoded.
 pub(super) fn read_properties(path: &Path) -> Result<String, Failure> {
-    Disk.read_properties(path).map_err(Failure::Input)
+    ledger::add_input(path)?;
+    text(path, encoding::decode_properties).map_err(Failure::Input)
 }
 
 /// The machine's files.
@@ -176,31 +149,22 @@ impl Storage for Disk {
     }
 
     fn read(&self, path: &Path) -> Result<String, String> {
-        text(path, encoding::decode)
+        text(path, encoding::decode).inspect(|text| note_imported(path, text, Reading::Import))
     }
 
     fn read_properties(&self, path: &Path) -> Result<String, String> {
-        text(path, encoding::decode_properties)
+        text(path, encoding::decode_properties).inspect(|text| note_imported(path, text, Reading::Import))
     }
 
     fn head(&self, path: &Path) -> Result<String, String> {
-        let bad = |why: &dyn Display| format!("{}: {why}", path.display());
-        let mut bytes = Vec::new();
-        let file = std::fs::File::open(path).map_err(|error| bad(&error))?;
-        file.take(HEAD as u64).read_to_end(&mut bytes).map_err(|error| bad(&error))?;
-        if bytes.len() < HEAD {
-            return decoded(path, &bytes, encoding::decode_properties);
-        }
-        // The cut may split a character. UTF-16 has an even length.
-        let mut cuts = (0..4).map(|cut| encoding::decode(&bytes[..HEAD - cut]));
-        cuts.find_map(Result::ok).map_or_else(|| decoded(path, &bytes, encoding::decode_properties), Ok)
+        head(path).inspect(|text| note_imported(path, text, Reading::Search))
     }
 
     fn read_configuration(&self, path: &Path) -> Result<String, String> {
         if path.metadata().is_ok_and(|metadata| metadata.len() > MAX_CONFIGURATION) {
             return Err(format!("{}: a search reads no file above {} MB", path.display(), MAX_CONFIGURATION >> 20));
         }
-        self.read_properties(path)
+        text(path, encoding::decode_properties).inspect(|text| note_imported(path, text, Reading::Search))
     }
 
     fn is_link(&self, path: &Path) -> bool {
@@ -223,6 +187,19 @@ impl Storage for Disk {
         words.push("--cluster".to_owned());
         command(words.into_iter().chain(paths.iter().map(|path| path.display().to_string())))
     }
+}
+
+fn head(path: &Path) -> Result<String, String> {
+    let bad = |why: &dyn Display| format!("{}: {why}", path.display());
+    let mut bytes = Vec::new();
+    let file = std::fs::File::open(path).map_err(|error| bad(&error))?;
+    file.take(HEAD as u64).read_to_end(&mut bytes).map_err(|error| bad(&error))?;
+    if bytes.len() < HEAD {
+        return decoded(path, &bytes, encoding::decode_properties);
+    }
+    // The cut may split a character. UTF-16 has an even length.
+    let mut cuts = (0..4).map(|cut| encoding::decode(&bytes[..HEAD - cut]));
+    cuts.find_map(Result::ok).map_or_else(|| decoded(path, &bytes, encoding::decode_properties), Ok)
 }
 
 fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) -> Result<String, String> {
@@ -258,6 +235,8 @@ fn stream(path: &Path) -> std::io::Result<Vec<u8>> {
     }
     let mut bytes = Vec::new();
     if path == Path::new(STANDARD_INPUT) {
+        // The shell may have opened a file for it.
+        ledger::add_input(Path::new("/dev/stdin")).map_err(std::io::Error::other)?;
         std::io::stdin().read_to_end(&mut bytes)?;
     } else {
         bytes = std::fs::read(path)?;

@@ -10,6 +10,7 @@ mod campaign;
 pub mod changes;
 mod chart;
 pub mod cluster;
+mod collisions;
 mod command_line;
 pub mod compare;
 pub mod cut;
@@ -173,6 +174,9 @@ fn parse() -> (Cli, Gates, MoreArgs) {
     let matches = command.try_get_matches_from_mut(words);
     let matches = matches.unwrap_or_else(|error| suggest::commands(error, &command).exit());
     command_line::set(&command, &matches);
+    if let Err(failure) = collisions::declare_outputs(&command, &matches) {
+        std::process::exit(failure.report() as i32);
+    }
     let parsed = Cli::from_arg_matches(&matches).and_then(|cli| {
         let more = MoreArgs {
             of_run: of_command(&matches, "run")?,
@@ -191,10 +195,12 @@ fn parse() -> (Cli, Gates, MoreArgs) {
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
     cluster::forget_files();
+    let _ledger = faultline_record::writer::ledger::open();
     let (cli, gates, MoreArgs { of_run, mut of_audit, of_fuzz, of_hunt, of_bridge, of_serve, of_shrink }) = parse();
     logging::init();
     let carried_out = std::panic::catch_unwind(move || match cli.command {
         None => {
+            project::note_built_in_run();
             let mut cluster = ClusterArgs::default();
             cluster.onto.set = cli.set.set;
             run::run(&RunArgs { scenario: None, cluster, flags: cli.run }, &of_run, &gates)

@@ -76,6 +76,11 @@ pub(crate) fn security(path: &Path) -> Result<Security, Failure> {
         let lines = errors.iter().map(|it| format!("{name}:{}: `\\u` needs four hexadecimal digits", it.line));
         input::list(&Vec::from_iter(lines))
     })?;
+    for (_, key, store) in &properties {
+        if key.ends_with("store.location") {
+            faultline_record::writer::ledger::add_input(Path::new(store))?;
+        }
+    }
     faultline_observer::security::read(&name, &properties).map_err(|error| Failure::Input(error.to_string()))
 }
 

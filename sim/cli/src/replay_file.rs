@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use faultline_record::file;
 use faultline_record::record::Record;
+use faultline_record::writer::ledger;
 use faultline_report::plan::Plan;
 use faultline_report::report::board::moment;
 use faultline_report::report::command::{name, quoted};
 use faultline_report::report::gates::Gates;
+use faultline_scenario::Scenario;
 use faultline_types::time::Instant;
 
 use super::{Failure, gate, input};
@@ -18,6 +20,8 @@ pub(super) struct ReplayFile {
     /// The path as typed.
     pub path: String,
     pub record: Record,
+    /// The user's scenario, if a campaign or a shrinking has reduced its cluster.
+    pub origin: Option<Scenario>,
     /// The gate that the recorded run missed, if that was its failure.
     pub gates: Gates,
 }
@@ -44,7 +48,8 @@ impl ReplayFile {
                 path.join("index.html").display()
             )));
         }
-        let record = file::read(path).map_err(|error| {
+        ledger::add_input(path)?;
+        let (record, origin) = file::read_with_origin(path).map_err(|error| {
             let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
             let hint = format!("; `{} {} --record FILE` records a scenario", name(), quoted(["run", &typed]));
             Failure::Input(format!("{error}{}", if is_scenario { &hint } else { "" }))
@@ -52,7 +57,7 @@ impl ReplayFile {
         input::check_guests(path, &record.scenario)?;
         let gates = gate::missed(&record.outcome)
             .map_err(|why| Failure::Input(format!("{typed}: {why}; replay it with {}", record.build)))?;
-        Ok(Self { path: typed, record, gates })
+        Ok(Self { path: typed, record, origin, gates })
     }
 
     /// Reads an argument that is a replay file or a scenario; `None` for a scenario. See [`Self::refuse_changes`] for

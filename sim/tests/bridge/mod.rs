@@ -4,6 +4,7 @@
 mod histories;
 mod kraft;
 mod leftovers;
+mod main_path;
 mod misbehaviour;
 mod observer;
 mod processes;
@@ -20,7 +21,7 @@ use crate::common::{assert_contains, errors, skipped, test_dir, text};
 const LEASE: u64 = 8;
 
 fn sim() -> Command {
-    let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut sim = crate::common::program();
     sim.env("FAULTLINE_LEASE", LEASE.to_string());
     sim
 }

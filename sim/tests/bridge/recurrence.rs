@@ -13,6 +13,10 @@ const UNASKED: &[u8] = include_bytes!("data/split-brain-unasked.jsonl.gz");
 /// ZooKeeper mode: broker 0 is killed and restarts, and writes stall.
 const RESTART: &[u8] = include_bytes!("data/restart.jsonl.gz");
 
+/// An `acks=1` loss that did not recur, because the producer was cut off with its leader. A setting, the round trips and
+/// the start-up times also differed from the recorded run. With a host for the producer, the same servers lost records.
+const CLIENT_MOVED: &[u8] = include_bytes!("data/client-moved.jsonl.gz");
+
 /// Returns the history as that of a replay file with this failure, and with more lines in its scenario.
 fn expecting(compressed: &[u8], failure: &str, change: impl FnOnce(String) -> String) -> String {
     let history = text(compressed);
@@ -111,7 +115,14 @@ fn a_failure_that_the_measurements_made_unlikely_is_not_blamed_on_the_roles() {
     scenario.description += "\nother roles: a follower\nunlikely: 1 of 10\nmeasured: a fast link";
     header["scenario"] = scenario.to_yaml().into();
     let report = assert_answer(&format!("{header}\n{entries}"), 0, "not reproduced: ");
-    assert_contains(&report, &["first difference: unlikely: 1 of 10\n  measured: a fast link\n"]);
+    assert_contains(&report, &["first difference: unlikely: 1 of 10\n"]);
+}
+
+#[test]
+fn of_several_differences_the_one_whose_undoing_brings_the_failure_back_is_named() {
+    let report = assert_answer(&text(CLIENT_MOVED), 0, "not reproduced: ");
+    let difference = line(&report, "first difference: the clients of app-az3 run on 10.77.0.3 (0 of 10");
+    assert!(!difference.contains("replica.fetch.wait.max.ms") && difference.contains("hosts of their own"));
 }
 
 #[test]

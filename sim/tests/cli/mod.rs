@@ -19,6 +19,8 @@ mod inputs;
 mod maintenance;
 mod migration;
 mod observers;
+#[cfg(unix)]
+mod outputs;
 mod own_cluster;
 mod pages;
 mod project;
@@ -372,7 +374,7 @@ fn every_command_that_takes_a_cluster_names_the_setting_to_fix() {
 #[test]
 fn a_failing_cell_of_outcomes_comes_with_a_command_that_reproduces_it() {
     let dir = test_dir();
-    let mut outcomes = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut outcomes = crate::common::program();
     // Outside of the checkout there is no `cargo run`.
     outcomes.current_dir(dir.path()).env_remove("CARGO_PKG_NAME");
     outcomes.args(["outcomes", "--variant", "own-quorums", "--cut", "1m", "--seeds", "1"]);

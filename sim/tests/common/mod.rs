@@ -9,6 +9,9 @@ use std::process::{Command, Output};
 /// The limit on reruns for fixes. Tests that are not about fixes save their cost.
 pub(crate) const FIX_RERUNS: &str = "FAULTLINE_FIX_RERUNS";
 
+/// Flags that save about half of an audit's events, for tests that do not depend on the load or on exact outages.
+pub(crate) const LIGHT_AUDIT: &str = "--rate 2 --set replica.fetch.wait.max.ms=2000 --set fetch.max.wait.ms=2000";
+
 pub(crate) fn test_dir() -> tempfile::TempDir {
     tempfile::tempdir().expect("a temporary directory can be created")
 }
@@ -20,9 +23,21 @@ pub(crate) fn write(directory: &Path, name: &str, contents: impl AsRef<[u8]>) {
     std::fs::write(path, contents).expect("a file can be written");
 }
 
+/// Returns a command that runs `sim` on the account of the current test, whose events the gate limits.
+pub(crate) fn program() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    charge_to_test(&mut command);
+    command
+}
+
+/// Counts a command's events for the current test, whose name the harness gives to its thread.
+pub(crate) fn charge_to_test(command: &mut Command) {
+    command.env("FAULTLINE_METER_OWNER", std::thread::current().name().unwrap_or_default());
+}
+
 /// Returns a command that runs `sim` in `directory`, with the same output on GitHub as elsewhere.
 pub(crate) fn command(directory: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut command = program();
     command.current_dir(directory).env_remove("GITHUB_ACTIONS").env(FIX_RERUNS, "0");
     command
 }

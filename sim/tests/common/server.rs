@@ -15,7 +15,7 @@ pub(crate) struct Server {
 
 impl Server {
     pub(crate) fn start(dir: &Path, flags: &[&str]) -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+        let mut command = super::program();
         command.current_dir(dir).args(["serve", "--no-faults", "--format", "json"]).args(flags);
         Self::spawn(&mut command)
     }

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use faultline_campaigns::fuzz::own::{Cases, Options};
-use faultline_campaigns::same_cause::SameCause;
+use faultline_campaigns::same_cause::{ExaminedRun, SameCause};
 use faultline_record::shrink::{Budget, Case, Scope, Target, Watcher, shrink_within};
 use faultline_report::plan::{Plan, read_back};
 use faultline_report::report::failure;
@@ -21,10 +21,11 @@ use crate::figures::GOAL_OUTAGE;
 use crate::source::flag;
 use crate::{Updates, progress};
 
+// The browser tests run the searches at their full size.
 /// Schedules per search. The page can continue with the next seeds.
-const SCHEDULES: u64 = 100;
+const SCHEDULES: u64 = if cfg!(test) { 40 } else { 100 };
 /// Most runs that shrinking may take.
-const SHRINK_RUNS: u64 = 80;
+const SHRINK_RUNS: u64 = if cfg!(test) { 30 } else { 80 };
 
 /// The kind of failure to look for. A violated invariant always counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -109,7 +110,7 @@ pub(crate) fn search(
 
 fn shrink(plan: &Plan, law: String, gates: Gates, updates: Updates<'_>) -> Result<Value, String> {
     let case = Case::new(&plan.scenario, plan.seeds, &plan.schedule);
-    let subject = SameCause::of(plan, gates, &law);
+    let subject = SameCause::of(&ExaminedRun::new(plan.clone(), gates), gates);
     let target = Target { law, signature: None, seeds: plan.seeds };
     let budget = Budget { runs: Some(SHRINK_RUNS), over: &|| false, jobs: 1 };
     let watcher = Progress { updates, runs: AtomicU64::new(0) };

@@ -62,7 +62,7 @@ def confirm(replay: Path) -> bool:
     replay.with_suffix(".txt").write_text(run.stdout)
     answer = run.stdout.partition("\n")[0]
 
-    if "--fail-on split-brain" in answer:
+    if "split-brain" in answer:
         seconds = split_brain_seconds(start, datetime.now().astimezone().timestamp())
         occurred, evidence = seconds > 0, f"two controllers for {seconds:.2f} s"
         is_too_short = seconds < RESOLUTION and "polls cannot resolve" in answer
@@ -72,7 +72,8 @@ def confirm(replay: Path) -> bool:
         is_too_short = False
     else:
         print(f"{replay.name}: {answer or 'no answer'}; the logs show only split brains and losses", flush=True)
-        return run.returncode <= 1
+        # An answer that was not compared must not count as one that agrees.
+        return False
     agrees = is_too_short or answer.startswith("reproduced" if occurred else "not reproduced")
     print(f"{replay.name}: {answer}\n  the logs {'agree' if agrees else 'DISAGREE'}: {evidence}", flush=True)
     return agrees

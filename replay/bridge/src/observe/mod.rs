@@ -5,6 +5,7 @@
 //! entries go to the [`record`]. The built-in observer gets a [`setup`] instead of tasks.
 
 pub mod checker;
+pub mod conditions;
 pub mod duties;
 mod ensemble;
 mod expectations;

@@ -2,8 +2,10 @@
 //! under `scenarios/`.
 
 pub mod calibrate;
+pub mod differences;
 pub mod fit;
 mod pods;
+pub mod restore;
 mod substitutes;
 
 pub use faultline_hosts::plan::*;

@@ -145,8 +145,8 @@ pub(super) fn survey(
     if !differences.is_empty() && !frontend.allows_mismatch() {
         return Err(io::Error::other(format!(
             "the cluster differs from the scenario, and a run does not reconfigure it:\n  {}\nNothing was changed. \
-             Reconfigure the servers, give the scenario their values (--set, or `sim import --bootstrap-server`), or \
-             pass --allow-mismatch",
+             Reconfigure the servers, or pass --allow-mismatch. Otherwise give the scenario their values (`sim import \
+             --bootstrap-server`, or --set), and make a replay file anew from that scenario",
             differences.join("\n  ")
         )));
     }

@@ -234,6 +234,8 @@ impl<'a, S: Subject + Sync> Evaluator<'a, S> {
 }
 
 fn key(scenario: &Scenario, seeds: Seeds) -> Key {
-    bincode::serde::encode_to_vec((scenario, seeds.start_up, seeds.faults), bincode::config::standard())
-        .expect("a scenario can be serialised")
+    // The replay file's serialiser, so that no second one is compiled for every type in a scenario.
+    let mut key = Vec::new();
+    ciborium::into_writer(&(scenario, seeds.start_up, seeds.faults), &mut key).expect("a scenario can be serialised");
+    key
 }

@@ -114,11 +114,19 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     /// Makes the failure as likely as it can, and requires all later candidates to keep it so.
     pub(super) fn gain_margin(&mut self, seeds: Seeds) -> Result<(), BudgetExhausted> {
         self.settings()?;
+        let (length, seen) = (self.trail.len(), self.seen.clone());
+        let whole = self.current().clone();
+
+        // With the recorded seed alone, a candidate costs one run instead of eleven. The faults that this seed can do
+        // without come back only if they made the failure likely.
+        self.faults()?;
         let mut best = self.evaluator.count_failing(&variations(self.current(), seeds))?;
-        if !is_likely((best, LENGTHS.len())) {
-            // A fault that the recorded seed can do without would only multiply the candidates.
-            self.faults()?;
-            best = self.evaluator.count_failing(&variations(self.current(), seeds))?;
+        if self.trail.len() > length && best + TOLERANCE < LENGTHS.len() {
+            let with_all = self.evaluator.count_failing(&variations(&whole, seeds))?;
+            if with_all > best && is_likely((with_all, LENGTHS.len())) {
+                self.trail.truncate(length);
+                (self.seen, best) = (seen, with_all);
+            }
         }
 
         while best + TOLERANCE < LENGTHS.len() {

@@ -2,12 +2,14 @@
 //!
 //! `removal` removes hosts, processes and sites and renumbers the rest. `named` lists the processes that a fault
 //! names, `simpler` its simpler forms, `steps` those of an operator's steps, and `settings` the non-default
-//! settings, with those of transactions in `applications`. `topics` removes topics and partitions.
+//! settings, with those of transactions in `applications`. `topics` removes topics and partitions, and `restore`
+//! brings the servers back.
 //! [`Scenario::round_trips`] checks that the result can be written as a file.
 
 mod applications;
 mod named;
 mod removal;
+mod restore;
 mod settings;
 mod simpler;
 mod steps;
@@ -15,6 +17,7 @@ mod topics;
 
 pub use applications::{Application, Part};
 pub use removal::Removal;
+pub use restore::with_servers_of;
 pub use settings::Setting;
 pub use simpler::{round_spans, round_values};
 

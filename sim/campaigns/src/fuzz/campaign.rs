@@ -98,7 +98,10 @@ pub fn run_scored<R: Runner, E>(
         for _ in 0..jobs.max(1) {
             let sender = sender.clone();
             let work = &work;
-            scope.spawn(move || run_configurations(swarm, runner, work, &sender));
+            let worker = std::thread::Builder::new().name(faultline_record::threads::name());
+            worker
+                .spawn_scoped(scope, move || run_configurations(swarm, runner, work, &sender))
+                .expect("the system can start a thread");
         }
         drop(sender);
         loop {

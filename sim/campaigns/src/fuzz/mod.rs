@@ -3,7 +3,7 @@
 //! - [`spec`] defines a campaign. A case's result depends only on that definition and its seed, never on jobs, shard or
 //!   order.
 //! - [`case`] runs one case, and [`campaign`] runs all cases on several threads.
-//! - [`own`] generates the cases of a given cluster, most of which run its [`reduced`] form.
+//! - [`own`] generates the cases of a given cluster, most of which run its [`reduced`] form, and [`origin`] restores it.
 //! - [`store`] persists finished cases, so that they survive an interrupt or a kill.
 //! - [`shards`] divides a campaign between machines, and [`merge`] combines their directories.
 //! - [`triage`] finds the cause of a failed case, and [`known_bugs`] counts the failures that are allowed.
@@ -27,6 +27,7 @@ pub mod known_bugs;
 pub mod measured;
 pub mod memory;
 pub mod merge;
+pub mod origin;
 pub mod own;
 #[cfg(not(target_family = "wasm"))]
 pub mod pool;

@@ -23,6 +23,7 @@ use std::path::{Path, PathBuf};
 
 use faultline_record::file::FileError;
 use faultline_record::record::Record;
+use faultline_scenario::Scenario;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -92,6 +93,8 @@ pub struct Store {
     builds: BTreeMap<u64, String>,
     /// The build of the other results.
     default_build: String,
+    /// The user's own cluster, for the replay files.
+    origin: Option<Box<Scenario>>,
 }
 
 /// A line of `results.jsonl`.
@@ -309,8 +312,11 @@ pub fn open_scored(dir: &Path, spec: &Spec) -> Result<(Store, BTreeMap<u64, Scor
     let begun_by = check_campaign(dir, spec)?;
     let resumed_by = (begun_by != spec.build).then(|| spec.build.clone());
     let default_build = begun_by.clone();
+    let origin =
+        super::origin::of(spec).map_err(|why| StoreError::Damaged { path: dir.join(CAMPAIGN), line: 1, why })?;
+    let origin = origin.map(Box::new);
     let mut store =
-        Store { dir: dir.to_owned(), results, begun_by, resumed_by, builds: BTreeMap::new(), default_build };
+        Store { dir: dir.to_owned(), results, begun_by, resumed_by, builds: BTreeMap::new(), default_build, origin };
     let finished = store.read(&path)?;
     tracing::debug!(directory = %dir.display(), finished = finished.len(), "opened a campaign");
     Ok((store, finished))
@@ -325,7 +331,7 @@ pub fn keep_scored(store: &mut Store, case: &mut ScoredCase, record: Option<&Rec
     let of_gate = case.triage.as_mut().map(|triage| &mut triage.replay);
     let replay = case.result.failure.as_mut().map(|failure| &mut failure.replay).or(of_gate);
     if let (Some(replay), Some(record)) = (replay, record) {
-        faultline_record::file::write(&store.dir.join(&name), record)?;
+        faultline_record::file::write_with_origin(&store.dir.join(&name), record, store.origin.as_deref())?;
         *replay = Some(name);
     }
     store.append(case)

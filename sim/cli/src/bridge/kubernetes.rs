@@ -30,6 +30,13 @@ pub(super) fn plan(args: &PlanCommand, given: &PlanInputs) -> Result<Exit, Failu
             .map_err(|error| Failure::Input(error.to_string()))?;
     }
     notes.extend(exported.notes.iter().map(ToString::to_string));
+    if !schedule.faults.is_empty()
+        && (0..schedule.faults.len()).all(|index| exported.notes.iter().any(|note| note.missing && note.fault == index))
+    {
+        notes.push(
+            "warning: every fault is skipped, so this workflow does nothing and cannot reproduce a failure".to_owned(),
+        );
+    }
     let mut out = output::stdout();
     match args.format {
         Format::Json => writeln!(out, "{}", json!({"workflow": exported.text, "notes": notes}))?,

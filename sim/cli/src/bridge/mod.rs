@@ -4,14 +4,18 @@ mod checker;
 mod cluster;
 pub(crate) mod compare;
 mod console;
+mod decisive;
 mod inventory;
 mod kubernetes;
+mod leaders;
+pub(crate) mod own_cluster;
 mod plan;
 mod planning;
 mod recurrence;
 mod rehearsal;
 mod roles;
 mod run;
+pub(crate) mod source;
 
 use clap::Subcommand;
 

@@ -21,6 +21,7 @@ use faultline_types::time::Span;
 
 use super::super::{Failure, input};
 use super::roles::{self, Recording};
+use super::source::Source;
 
 /// The schedule and the hosts to apply it to.
 #[derive(Debug, Args)]
@@ -71,7 +72,8 @@ impl PlanArgs {
         // Read the inventory first, so that an error in it is reported before the slow search for a seed that
         // reproduces a known bug.
         let inventory = inventory(&self.inventory)?;
-        let (mut scenario, schedule, seed, recorded) = input::schedule(&self.what, self.seed, &self.set)?;
+        let Source { mut scenario, schedule, seed, recorded } =
+            Source::read(&self.what, self.seed, &self.set, Some(&inventory))?;
         crate::guests::refuse(&scenario, "bridge", "they exist only in the simulation")?;
         refuse_operations(&scenario, &schedule, &inventory, self.allow_cluster_changes)
             .map_err(|why| Failure::Input(format!("{}: {why}", self.what)))?;

@@ -3,11 +3,14 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use faultline_bridge::observe::notes::{self, Note};
+use faultline_bridge::plan::differences::{Difference, undo_each};
 use faultline_bridge::plan::{Plan, as_applied};
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_record::shrink::{Budget, Case, Target, is_likely, likelihood};
 use faultline_report::report::command::command;
+use faultline_scenario::Scenario;
 
+use super::decisive::{Decisive, RUNS};
 use super::planning::PlanInputs;
 use super::recurrence::Expected;
 use crate::{Failure, campaign, output};
@@ -43,17 +46,22 @@ pub(super) fn rehearse(
         return Ok(None);
     }
 
-    let assumed = Case::new(&recording.run.scenario, seeds, &as_applied(&given.schedule, plan)).scenario;
-    let assumed = likelihood(&assumed, &target, &Guarded(gates), &budget);
-    let advice = if !assumed.is_some_and(|(_, others)| is_likely(others)) {
-        format!("`{}` looks for a likelier form", command(["shrink", file, "--real-hosts"]))
-    } else if is_measured {
-        "it needs values that were only assumed, so put the measured ones into the scenario (`sim import` takes --wan \
-         and --broker-start-up) and fuzz again"
-            .to_owned()
+    assert_eq!(tried, RUNS, "both ratings have the same scale");
+    let recorded = Case::new(&recording.run.scenario, seeds, &recording.run.schedule).scenario;
+    let count = |scenario: &Scenario| Some(likelihood(scenario, &target, &Guarded(gates), &budget)?.1.0);
+    let why = if let Some(decisive) = Decisive::find(&recorded, &scenario, failed, &count) {
+        decisive.to_string()
+    } else if let Some(difference) = missing_faults(&recorded, &scenario).filter(|_| !recurs && failed == 0) {
+        // The recorded faults fail with too few seeds to prove more than this.
+        format!("{difference}, and even the recorded faults fail only with some seeds; choose another failure")
     } else {
-        "it needs the clients on hosts of their own, each with an `observer` in the inventory".to_owned()
+        format!("it depends on the seed, and `{}` looks for a likelier form", command(["shrink", file, "--real-hosts"]))
     };
-    output::print_stderr(format_args!("warning: real hosts will probably miss this failure; {advice}"));
-    Ok(Some(Note::Unlikely.line(&summary)))
+    output::print_stderr(format_args!("warning: real hosts will probably miss this failure: {why}"));
+    Ok(Some(Note::Unlikely.line(&format!("{summary}: {why}"))))
+}
+
+fn missing_faults(recorded: &Scenario, actual: &Scenario) -> Option<Difference> {
+    let mut differences = undo_each(recorded, actual).into_iter().map(|(difference, _)| difference);
+    differences.find(|difference| matches!(difference, Difference::Faults(_)))
 }

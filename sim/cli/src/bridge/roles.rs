@@ -120,7 +120,7 @@ impl<D: Desk> Matching<D> {
             return Ok(());
         }
         let bad = |error: &dyn Display| Failure::Input(format!("{}: {error}", path.display()));
-        let text = input::read(path)?;
+        let text = std::fs::read_to_string(path).map_err(|error| bad(&error))?;
         let (first, entries) = text.split_once('\n').unwrap_or((&text, ""));
         let mut header: Header = serde_json::from_str(first).map_err(|error| bad(&error))?;
         let scenario = Scenario::parse("the scenario", &header.scenario).map_err(|errors| input::list(&errors))?;

@@ -208,7 +208,7 @@ fn credentials(given: &[String], scenario: &Scenario) -> Result<Vec<Option<Secur
 fn new_history(args: &RunCommand, scenario: &str) -> Result<(PathBuf, File), Failure> {
     let bad = |path: &Path, error: io::Error| Failure::Input(format!("{}: {error}", path.display()));
     if let Some(path) = &args.history {
-        return Ok((path.clone(), File::create(path).map_err(|error| bad(path, error))?));
+        return Ok((path.clone(), faultline_record::writer::create(path).map_err(|error| bad(path, error))?));
     }
     let plain = |c: char| if c.is_alphanumeric() || matches!(c, '-' | '_') { c } else { '-' };
     let name: String = scenario.chars().map(plain).take(100).collect();

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::path::PathBuf;
 
 use faultline_import::{Import, Sorted, escape_controls};
+use faultline_record::writer::ledger;
 use faultline_scenario::census::Census;
 
 use super::{ClusterArgs, expand};
@@ -40,7 +41,9 @@ impl ClusterArgs {
         if let Some(path) = &self.mm2_properties {
             files.mirror_makers.push((path.display().to_string(), input::read_properties(path)?));
         }
-        files.complete(&Disk).map_err(Failure::Input)
+        let files = files.complete(&Disk).map_err(Failure::Input)?;
+        ledger::check()?;
+        Ok(files)
     }
 
     /// Imports the user's files and the extra paths in `more` as a scenario called `name`. Returns `None` if no files
@@ -59,6 +62,8 @@ impl ClusterArgs {
             }
             Some(import) => import,
         };
+        // The import has also read the files that these refer to.
+        ledger::check()?;
         import.censuses.iter_mut().for_each(escape_sentences);
         Ok(Some(import))
     }

@@ -196,7 +196,7 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result<Request
             .map_err(Failure::Input)?;
     }
     let census = censuses.into_iter().next().unwrap_or_else(|| Census::of(&scenario));
-    let Subject { scenario, configuration, options, implied, notice } =
+    let Subject { scenario, configuration, options, given_settings, implied, notice } =
         Subject::choose((args, more), profile, scenario, census, gates)?;
     if args.keep_schedule && scenario.faults.is_empty() {
         let why = "has no `schedule.steps` or `schedule.faults` to keep; pass a runbook with --scenario";
@@ -214,7 +214,10 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result<Request
         build: faultline_report::build_identity(),
         name: scenario.name.clone(),
         // Generated clusters replace the user's.
-        scenario: own::with_unread(&options.write(&scenario), if configuration.is_generated() { &[] } else { &unread }),
+        scenario: own::with_unread(
+            &given_settings.add_to(&options.write(&scenario)),
+            if configuration.is_generated() { &[] } else { &unread },
+        ),
         profile,
         configuration,
         strategy: args.strategy.into(),

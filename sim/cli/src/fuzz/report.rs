@@ -149,6 +149,10 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
     out.push_str(more);
     out.push_str(&known_bugs::text(report, dir));
     let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, noun));
+    // Nobody has the hosts of a generated or a built-in cluster.
+    let is_own_cluster = !report.spec.configuration.is_generated()
+        && faultline_scenario::library::find(&report.spec.name).is_err()
+        && report.spec.base().is_ok_and(|base| base.guests.is_empty());
     for group in &summary.groups {
         let case = &report.results[&group.smallest];
         // Earlier builds did not store the number of faults of a run that missed a gate.
@@ -180,6 +184,9 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
             let _ = writeln!(out, "  replay  {}", command(["replay", &file]));
             if minimal.is_none_or(|minimal| minimal.is_cut_short) {
                 let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
+            }
+            if is_own_cluster {
+                let _ = writeln!(out, "  bridge  {}", command(["shrink", &file, "--real-hosts"]));
             }
         }
         if let Some(minimal @ Minimal { faults, .. }) = minimal {

@@ -5,6 +5,7 @@ use std::path::Path;
 use clap::{Arg, Args, Command};
 use faultline_analysis::timeline::many;
 use faultline_campaigns::audit::sample::{STAND_IN, light_load};
+use faultline_campaigns::fuzz::origin::GivenSettings;
 use faultline_campaigns::fuzz::own::Options;
 use faultline_campaigns::fuzz::reduced::needs_exact_pace;
 use faultline_campaigns::fuzz::spared;
@@ -47,6 +48,7 @@ pub(super) struct Subject {
     pub(super) scenario: Scenario,
     pub(super) configuration: Configuration,
     pub(super) options: Options,
+    pub(super) given_settings: GivenSettings,
     /// Flags that were defaults when a stored campaign began, and that repeating a seed now needs.
     pub(super) implied: Vec<&'static str>,
     /// The reason why the flags alone do not repeat a seed, if they do not.
@@ -57,12 +59,12 @@ impl Subject {
     pub(super) fn choose(
         (args, more): (&FuzzArgs, &SubjectArgs),
         profile: Profile,
-        scenario: Scenario,
+        mut scenario: Scenario,
         census: Census,
         gates: &Gates,
     ) -> Result<Self, Failure> {
         let file = args.scenario().filter(|name| library::find(name).is_err());
-        let mut options = exported_options(file)?;
+        let (mut options, mut given_settings) = exported_options(file)?;
         options.fault_budget = more.fault_budget.or(options.fault_budget);
         if let Some(budget) = options.fault_budget {
             check_budget(budget, args, &scenario)?;
@@ -118,8 +120,10 @@ impl Subject {
         let lightens =
             configuration == Configuration::Kept && can_lighten && !is_steady && args.strategy == StrategyArg::Random;
         options.light_load |= lightens;
-        let scenario = if lightens { light_load(&scenario, census) } else { scenario };
         if lightens {
+            let light = light_load(&scenario, census);
+            given_settings = GivenSettings::of(&scenario, &light);
+            scenario = light;
             // A stored campaign resumes under other gates, so it keeps its pace.
             options.sparse_pace = match &stored {
                 Some(stored) => Options::of(stored).sparse_pace,
@@ -127,7 +131,7 @@ impl Subject {
             };
         }
         let notice = pace_notice(options, gates, &scenario);
-        Ok(Self { scenario, configuration, options, implied, notice })
+        Ok(Self { scenario, configuration, options, given_settings, implied, notice })
     }
 }
 
@@ -145,10 +149,12 @@ pub(crate) fn pace_notice(options: Options, gates: &Gates, scenario: &Scenario) 
 }
 
 /// Returns the options of a scenario file that a campaign has exported.
-fn exported_options(file: Option<&str>) -> Result<Options, Failure> {
-    let Some(file) = file.filter(|file| Path::new(file).is_file()) else { return Ok(Options::default()) };
+fn exported_options(file: Option<&str>) -> Result<(Options, GivenSettings), Failure> {
+    let Some(file) = file.filter(|file| Path::new(file).is_file()) else { return Ok(Default::default()) };
     let text = std::fs::read(file).map_err(|error| Failure::Input(format!("{file}: {error}")))?;
-    Options::read(&String::from_utf8_lossy(&text)).map_err(|why| Failure::Input(format!("{file}:1: {why}")))
+    let text = String::from_utf8_lossy(&text);
+    let options = Options::read(&text).map_err(|why| Failure::Input(format!("{file}:1: {why}")))?;
+    Ok((options, GivenSettings::read(&text).map_err(|why| Failure::Input(format!("{file}: {why}")))?))
 }
 
 fn check_budget(budget: FaultBudget, args: &FuzzArgs, scenario: &Scenario) -> Result<(), Failure> {

@@ -107,6 +107,32 @@ pub(super) fn expand(root: &Command, typed: &mut Vec<OsString>) -> Result<(), Fa
     Ok(())
 }
 
+/// Keeps an output from replacing a project file, after which CI would test the built-in cluster.
+///
+/// # Errors
+/// `path` is a project file.
+pub(super) fn refuse_as_output(path: &std::path::Path) -> Result<(), Failure> {
+    let has_name = path.ends_with("faultline.yaml") || path.ends_with("faultline.yml");
+    let is_project = |text: String| faultline_record::base::of_scenario_file(&text).is_none();
+    if has_name && std::fs::read_to_string(path).is_ok_and(is_project) {
+        return Err(Failure::Input(format!(
+            "{}: would overwrite the project file; choose another name",
+            path.display()
+        )));
+    }
+    Ok(())
+}
+
+/// Says that `sim` without a command leaves the project file aside.
+pub(super) fn note_built_in_run() {
+    if let Some(unused) = search::here() {
+        output::print_stderr(format_args!(
+            "note: this runs the built-in cluster; `sim run` uses the one in {}",
+            unused.display()
+        ));
+    }
+}
+
 /// Returns the options and positional arguments of a command line; `None` if it is invalid.
 fn given_options<'a>(subcommand: &'a Command, typed: &[OsString]) -> Option<Vec<&'a Arg>> {
     let matches = subcommand.clone().try_get_matches_from(&typed[1..]).ok()?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use clap::Args;
 use faultline_gateway::security::sasl::{MECHANISMS, Sasl};
 use faultline_gateway::security::tls::{STORE_PASSWORD, Tls};
 use faultline_gateway::security::{Security, random_id};
-use tempfile::{NamedTempFile, TempDir};
+use tempfile::TempDir;
 
 use crate::Failure;
 
@@ -104,6 +104,7 @@ impl SecurityArgs {
 /// Returns at least one name with its password. Errors do not quote the file.
 fn read_users(path: &Path) -> Result<Vec<(String, String)>, Failure> {
     let invalid = |why: String| Failure::Input(format!("--sasl-users {}: {why}", path.display()));
+    faultline_record::writer::ledger::add_input(path)?;
     let text = fs::read_to_string(path).map_err(|error| invalid(error.to_string()))?;
     let mut users: Vec<(String, String)> = Vec::new();
     for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'))
@@ -177,9 +178,7 @@ impl Settings<'_> {
     /// Writes a file that only its owner can read, and returns its path.
     fn file(&self, name: &str, bytes: &[u8]) -> io::Result<String> {
         let path = self.directory.join(name);
-        let mut file = NamedTempFile::new_in(self.directory)?;
-        file.write_all(bytes)?;
-        file.persist(&path)?;
+        faultline_record::writer::write_private(&path, bytes)?;
         path.into_os_string().into_string().map_err(|path| io::Error::other(format!("{} is not UTF-8", path.display())))
     }
 }

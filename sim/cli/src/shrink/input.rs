@@ -8,9 +8,10 @@ use faultline_bridge::plan::fit::{Fitted, fit, leave_to_observer};
 use faultline_bridge::plan::{as_applied, compile};
 use faultline_record::record::{Outcome, RecordedViolation};
 use faultline_record::shrink::Case;
+use faultline_record::writer::ledger;
 use faultline_report::report::gates::{Gates, is_gate};
-use faultline_scenario::Seeds;
 use faultline_scenario::fault::Fault;
+use faultline_scenario::{Scenario, Seeds, library};
 
 use super::ShrinkArgs;
 use super::report::when;
@@ -28,6 +29,8 @@ pub(super) struct ShrinkInput {
     pub what: String,
     /// The changes without which the recorded scenario could not be written as a scenario file.
     pub adjustments: Vec<String>,
+    /// The user's own scenario, whose servers and settings real hosts have.
+    pub origin: Option<Scenario>,
     /// The changes without which real hosts could not apply the faults.
     substitutes: Vec<String>,
 }
@@ -57,7 +60,22 @@ impl ShrinkInput {
         // for example, now has the bugs that were discovered since.
         let scenario = plan::read_back(&original.scenario, &format!("{what} cannot be written as a scenario file"))?;
         let adjustments = diff::changes(&original.scenario, &scenario);
-        Ok(Self { case: Case { scenario, ..original }, file, gates, what, adjustments, substitutes: Vec::new() })
+
+        let mut origin = file.as_ref().and_then(|file| file.origin.clone());
+        // Nobody has the hosts of a built-in scenario, and the other kinds cannot be restored.
+        let is_own = library::find(scenario.name.trim_end_matches("-min")).is_err();
+        if origin.is_none() && is_own && scenario.others.is_empty() && scenario.guests.is_empty() {
+            origin = Some(scenario.clone());
+        }
+        Ok(Self {
+            case: Case { scenario, ..original },
+            origin,
+            file,
+            gates,
+            what,
+            adjustments,
+            substitutes: Vec::new(),
+        })
     }
 
     /// Replaces the faults with those that `sim bridge run` would apply with a complete inventory.
@@ -102,9 +120,11 @@ impl ShrinkInput {
             let what = "expected the name of a replay file, such as small.flt; the scenario file is written next to it";
             return Err(Failure::Input(format!("--out {}: {what}", out.display())));
         }
-        if args.file.as_deref() == Some(&*out) {
-            return Err(Failure::Input(format!("--out {}: would overwrite the input file", out.display())));
+        if args.out.is_none() {
+            ledger::add_output("the result", &out)?;
         }
+        ledger::add_output("the shrunk scenario", &out.with_extension("yaml"))?;
+        super::files::check_replaceable(&out)?;
         Ok(out)
     }
 

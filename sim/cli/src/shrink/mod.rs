@@ -3,20 +3,19 @@
 mod files;
 mod input;
 mod progress;
+mod real_hosts;
 mod report;
 
 use std::io::Write;
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::Args;
 use clap::builder::ArgPredicate;
 use faultline_campaigns::fuzz::case::Guarded;
-use faultline_campaigns::same_cause::SameCause;
+use faultline_campaigns::same_cause::{ExaminedRun, SameCause};
 use faultline_record::record::RecordedViolation;
 use faultline_record::shrink::{Budget, Case, Scope, Shrunk, Target, Watcher, shrink_within};
-use faultline_record::subject::Subject;
 use faultline_report::plan::Plan;
 use faultline_report::report::causes::label_advice;
 use faultline_report::report::failure;
@@ -28,8 +27,10 @@ use faultline_scenario::schedule::Schedule;
 
 use self::input::ShrinkInput;
 use self::progress::Progress;
+use self::real_hosts::Move;
 use self::report::{ShrinkReport, when};
 use super::args::Format;
+use super::bridge::own_cluster::Sought;
 use super::changes::Changes;
 use super::divergence::Comparison;
 use super::replay_file::ReplayFile;
@@ -90,7 +91,7 @@ pub struct ShrinkArgs {
 /// The flags that the released [`ShrinkArgs`] has no fields for.
 #[derive(Debug, Default, Args)]
 pub(crate) struct MoreArgs {
-    /// Shrink for `sim bridge run`: keep the servers and their settings, use only faults that real hosts can apply, and
+    /// Shrink for `sim bridge run`: move the failure to your own servers and settings, use only faults that real hosts can apply, and
     /// keep a step only if most other seeds still fail. Faults may become longer, or follow a role. The default budget
     /// is 5m.
     #[arg(long, conflicts_with = "any_cause")]
@@ -105,16 +106,23 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
     let began = Stopwatch::start();
     let budget = args.budget.as_deref().map(|text| fuzz::time_limit("--budget", text)).transpose()?;
     let mut given = ShrinkInput::read(args, gates)?;
-    if more.real_hosts {
-        given.fit_real_hosts()?;
-    }
     let out = given.out(args)?;
+    let stop = campaign::interruptible()?;
+    let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);
+    let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
+    let kept = Kept { signature: args.same_signature, any_cause: args.any_cause, real_hosts: more.real_hosts };
+    // The searches that prepare a case for real hosts leave half of the time to the main one.
+    let is_half_over = || over() || budget.is_some_and(|budget| began.elapsed() >= budget / 2);
+    let half = Budget { over: &is_half_over, ..limits };
+    if more.real_hosts {
+        real_hosts::fit_faults(&mut given, kept, &half)?;
+    }
+
     let case = &given.case;
-    let comparison = given.file.as_ref().map(Comparison::run);
+    let mut first = ExaminedRun::new(plan(case), given.gates);
+    let outcome = first.outcome.clone();
+    let comparison = given.file.as_ref().map(|file| Comparison::run_unless_same(file, &outcome, &first.checkpoints));
     let notice = comparison.as_ref().map(Comparison::text).unwrap_or_default() + &given.adjustment_notice();
-    // A panic counts as a failure and is shrunk like any other.
-    let Ok(outcome) =
-        Guarded(given.gates).run(&case.scenario, case.seeds, &schedule(case), &mut |_| ControlFlow::Continue(()));
     let make = || Run::new(case.scenario.clone(), case.seeds, &schedule(case));
     let has_panicked = outcome.violation.as_ref().is_some_and(|violation| violation.law == PANIC);
     if !has_panicked && let Some(difference) = guests::difference(&case.scenario, &make, &outcome) {
@@ -131,13 +139,35 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
     if args.format == Format::Text {
         write!(output::report(Format::Text), "{notice}")?;
     }
-    let stop = campaign::interruptible()?;
-    let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);
-    let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
     let gate = gate::missed(&outcome).map_err(Failure::Input)?;
-    let kept = Kept { signature: args.same_signature, any_cause: args.any_cause, real_hosts: more.real_hosts };
     let progress = Progress::new(&given.what, &when(violation, &case.scenario), !case.scenario.guests.is_empty());
-    let shrunk = search(case, violation, gate, kept, &limits, &progress);
+    if more.real_hosts
+        && let Some(origin) = &given.origin
+    {
+        // The budget must not end this part, since a result on the reduced cluster would be of no use.
+        let sought = Sought { id: &violation.law, gates: gate, is_over: &|| stop.load(Ordering::Relaxed) };
+        let strengthen = || search((case, &first), violation, gate, kept, &half, &progress);
+        let found = real_hosts::move_to_own_cluster(case, origin, &sought, &strengthen)?;
+        progress.clear();
+        match found {
+            _ if (sought.is_over)() => return Ok(Exit::Interrupted),
+            Move::NotNeeded => {}
+            Move::Recurs { case, changes } => {
+                if args.format == Format::Text {
+                    let heading = "The run had a reduced cluster. The failure recurs on your own, which has:";
+                    writeln!(output::report(Format::Text), "{heading}\n  {}\n", changes.join("\n  "))?;
+                }
+                given.adjustments.extend(changes);
+                given.case = *case;
+                first = ExaminedRun::new(plan(&given.case), gate);
+            }
+            Move::Vanishes(why) => {
+                output::print_stderr(format_args!("{}: nothing to shrink: {why}", given.what));
+                return Ok(Exit::Broken);
+            }
+        }
+    }
+    let shrunk = search((&given.case, &first), violation, gate, kept, &limits, &progress);
     progress.clear();
     let is_interrupted = stop.load(Ordering::Relaxed);
     let Some(shrunk) = shrunk else {
@@ -146,14 +176,21 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
         }
         return Err(Failure::Input("the budget ran out during the first run; raise --budget".to_owned()));
     };
-    let files = files::write(&given, &shrunk, &gate, &out)?;
+    let (files, last) = files::write(&given, &shrunk, &gate, &out)?;
     let smallest = plan(&shrunk.case);
-    let mut cause = failure::diagnose_again(&shrunk.broken.law, &smallest, &gate).map(|it| it.cause);
+    let mut cause = last.cause();
     cause.iter_mut().for_each(label_advice);
     if cause.is_none() && !is_interrupted {
         cause = bugs::cause(&smallest, &shrunk.broken.law);
     }
-    let shrink_report = ShrinkReport { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
+    let shrink_report = ShrinkReport {
+        given: &given,
+        shrunk: &shrunk,
+        cause,
+        files: &files,
+        is_for_real_hosts: more.real_hosts,
+        took: began.elapsed(),
+    };
     let mut stdout = output::stdout();
     match args.format {
         Format::Text => write!(stdout, "{}", shrink_report.text())?,
@@ -170,11 +207,10 @@ pub(super) fn shrink(args: &ShrinkArgs, more: &MoreArgs, gates: &Gates) -> Resul
 pub(crate) fn file(file: ReplayFile, limits: &Budget<'_>, out: &Path) -> Result<Option<Shrunk>, Failure> {
     let Ok(given) = ShrinkInput::new(&file.plan(), Some(file), &Gates::default()) else { return Ok(None) };
     let case = &given.case;
-    let Ok(outcome) =
-        Guarded(given.gates).run(&case.scenario, case.seeds, &schedule(case), &mut |_| ControlFlow::Continue(()));
-    let Ok(violation) = given.violation(&outcome) else { return Ok(None) };
-    let gate = gate::missed(&outcome).map_err(Failure::Input)?;
-    let Some(shrunk) = search(case, violation, gate, Kept::default(), limits, &()) else { return Ok(None) };
+    let first = ExaminedRun::new(plan(case), given.gates);
+    let Ok(violation) = given.violation(&first.outcome) else { return Ok(None) };
+    let gate = gate::missed(&first.outcome).map_err(Failure::Input)?;
+    let Some(shrunk) = search((case, &first), violation, gate, Kept::default(), limits, &()) else { return Ok(None) };
     // A partial result must not replace the files of a finished search.
     if (limits.over)() {
         return Ok(None);
@@ -194,7 +230,7 @@ struct Kept {
 /// Searches for a smaller case with the same violation. Returns `None` if the limits end its first run. Only the missed
 /// `gate` applies, since any other could fail first in a candidate and hide it.
 fn search(
-    case: &Case,
+    (case, run): (&Case, &ExaminedRun),
     violation: &RecordedViolation,
     gate: Gates,
     kept: Kept,
@@ -207,7 +243,7 @@ fn search(
         signature: (kept.signature || violation.law == PANIC).then(|| violation.signature()),
         seeds: case.seeds,
     };
-    let subject = SameCause::of(&plan(case), gate, &violation.law);
+    let subject = SameCause::of(run, gate);
     let subject = Guarded(if kept.any_cause { subject.with_any_cause() } else { subject });
     let keeps_cluster = !kept.any_cause && failure::is_limit(&violation.law) && case.scenario.has_cluster();
     let scope = match (kept.real_hosts, keeps_cluster) {

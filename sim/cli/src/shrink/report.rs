@@ -90,6 +90,7 @@ pub(super) struct ShrinkReport<'a> {
     pub shrunk: &'a Shrunk,
     pub cause: Option<Cause>,
     pub files: &'a Files,
+    pub is_for_real_hosts: bool,
     pub took: Duration,
 }
 
@@ -170,6 +171,20 @@ impl ShrinkReport<'_> {
         let flags = flags(shrunk);
         let _ = writeln!(out, "\n{}", command(["replay", &files.record.to_string_lossy()]));
         let _ = writeln!(out, "{} {flags}", command(["run", &files.scenario.to_string_lossy()]));
+        let record = &*files.record.to_string_lossy();
+        let _ = writeln!(out, "{}", command(["explain", record]));
+        if self.is_for_real_hosts {
+            let template = command(["bridge", "inventory", &files.scenario.to_string_lossy()]);
+            let _ = writeln!(
+                out,
+                "\nTo run it on real hosts, complete this template and save it as hosts.yaml:\n{template}"
+            );
+            for step in ["plan", "run"] {
+                let _ = writeln!(out, "{}", command(["bridge", step, record, "--inventory", "hosts.yaml"]));
+            }
+        } else if self.given.origin.is_some() {
+            let _ = writeln!(out, "{}", command(["shrink", record, "--real-hosts"]));
+        }
         out
     }
 

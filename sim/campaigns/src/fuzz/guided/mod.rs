@@ -170,7 +170,8 @@ fn run_generation<R: Runner, E>(
             let sender = sender.clone();
             let configurations = &configurations;
             let next = &next;
-            scope.spawn(move || {
+            let worker = std::thread::Builder::new().name(faultline_record::threads::name());
+            let started = worker.spawn_scoped(scope, move || {
                 while let Some((config_number, indices)) = configurations.get(next.fetch_add(1, Ordering::Relaxed)) {
                     let scenario = &planned[indices[0]].case.scenario;
                     let mut started_up = Trace::new(scenario);
@@ -189,6 +190,7 @@ fn run_generation<R: Runner, E>(
                     }
                 }
             });
+            started.expect("the system can start a thread");
         }
         drop(sender);
         loop {

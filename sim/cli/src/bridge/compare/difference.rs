@@ -4,20 +4,23 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use faultline_analysis::timeline::about;
+use faultline_bridge::observe::conditions::Conditions;
 use faultline_bridge::observe::history::History;
 use faultline_bridge::observe::notes::{self, Note};
+use faultline_record::shrink::is_likely;
 use faultline_report::report::failure::diagnose;
 use faultline_run::guard::guard;
+use faultline_run::run::Run;
+use faultline_scenario::Scenario;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed, ZkRole};
 use faultline_types::time::{Instant, Span};
 
 use super::measures::Measures;
 use super::start::Start;
+use crate::bridge::decisive::{Decisive, RUNS};
 use crate::bridge::recurrence::Expected;
 
-/// Number of simulated runs.
-const SEEDS: u64 = 10;
 /// Distance from the simulated times within which a real one is the same.
 const TOLERANCE: Span = Span::from_ms(500);
 
@@ -104,21 +107,41 @@ impl Milestones {
     }
 }
 
-/// Describes the first known reason why a history lacks its recorded failure.
+/// Describes the reason why a history lacks its recorded failure.
 pub(in crate::bridge) fn first_difference(history: &History, expected: &Expected) -> String {
-    let lines = |kinds: &[Note]| Vec::from_iter(kinds.iter().flat_map(|kind| kind.lines(&history.scenario)));
-    if let Some(line) = lines(&[Note::Mismatch, Note::Skipped, Note::NoEffect]).first() {
-        return (*line).to_owned();
-    }
-    // The roles that the faults hit do not matter if the failure was unlikely with any leaders.
-    if let Some(line) = lines(&[Note::Unlikely]).first() {
-        return [&[*line], &lines(&[Note::Substitute, Note::Measured])[..]].concat().join("\n  ");
-    }
-    if let Some(line) = lines(&[Note::OtherRoles]).first() {
-        return (*line).to_owned();
+    let start = Start::of(history);
+    let Conditions { recorded, actual, not_simulated } = Conditions::of(&start.scenario());
+    let alike = runs_as_recorded(&start.with_scenario(&actual), expected);
+    let count = |scenario: &Scenario| Some(runs_as_recorded(&start.with_scenario(scenario), expected).len());
+    if let Some(decisive) = Decisive::find(&recorded, &actual, alike.len(), &count) {
+        return decisive.to_string();
     }
 
-    let start = Start::of(history);
+    // The roles that the faults hit do not matter if the failure was unlikely with any leaders. The rehearsal that found
+    // it unlikely has also undone the substitutes of faults, which the history cannot.
+    let note = |kind: Note| kind.lines(&history.scenario).next();
+    if let Some(line) = not_simulated.first().map(String::as_str).or_else(|| note(Note::Unlikely)) {
+        return line.to_owned();
+    }
+    if !is_likely((alike.len(), RUNS))
+        && let Some(line) = note(Note::OtherRoles)
+    {
+        return line.to_owned();
+    }
+    if alike.is_empty() {
+        let summary = format!("none of {RUNS} simulated runs ends as recorded either, with the real leaders");
+        return Vec::from_iter([&summary[..]].into_iter().chain(Note::Skipped.lines(&history.scenario))).join("\n  ");
+    }
+
+    let share = format!("{} of {RUNS} simulated runs with the real leaders end as recorded", alike.len());
+    let simulated = alike.into_iter().map(|run| Measures::simulated(run, history.header.visibility()).milestones);
+    let difference = Measures::of_history(history).milestones.first_difference(&Vec::from_iter(simulated));
+    let roles = note(Note::OtherRoles).map(|line| format!("\n  {line}")).unwrap_or_default();
+    format!("{}; {share}{roles}", difference.unwrap_or("none in the elections and ISRs".to_owned()))
+}
+
+/// Simulates [`RUNS`] seeds, and returns those that end as recorded, each before its first event.
+fn runs_as_recorded(start: &Start, expected: &Expected) -> Vec<Run> {
     let simulate = |seed| {
         let (run, _) = start.run(seed);
         let (finished, result, _) = diagnose(run.clone(), &expected.gates, &mut |_| ControlFlow::Continue(()));
@@ -131,16 +154,9 @@ pub(in crate::bridge) fn first_difference(history: &History, expected: &Expected
                     || results.expectations.iter().any(|met| met.fails() && met.name == id)
             }
         };
-        is_alike.then(|| Measures::simulated(run, history.header.visibility()).milestones)
+        if is_alike { Some(run) } else { None }
     };
-    let alike = Vec::from_iter((0..SEEDS).filter_map(|seed| guard(|| simulate(seed)).ok().flatten()));
-    let share = format!("{} of {SEEDS} simulated runs with the real leaders end as recorded", alike.len());
-    if alike.is_empty() {
-        let summary = format!("none of {SEEDS} simulated runs ends as recorded either, with the real leaders");
-        return [&[&summary[..]], &lines(&[Note::Substitute, Note::Measured])[..]].concat().join("\n  ");
-    }
-    let difference = Measures::of_history(history).milestones.first_difference(&alike);
-    format!("{}; {share}", difference.unwrap_or("none in the elections and ISRs".to_owned()))
+    (0..RUNS as u64).filter_map(|seed| guard(|| simulate(seed)).ok().flatten()).collect()
 }
 
 #[test]

@@ -1,58 +1,24 @@
 //! The state in which the faults of a real run began, and simulated runs that begin in the same state.
 
-use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_analysis::timeline::about;
 use faultline_bridge::observe::history::History;
 use faultline_run::run::Run;
-use faultline_scenario::deployment::Deployment;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::id::ProcessId;
-use faultline_types::observation::{Observation, Observed, ZkRole};
-use faultline_types::time::{Instant, Span};
+use faultline_types::time::Span;
 
 use crate::bridge::checker;
+use crate::bridge::leaders::{ATTEMPTS_PER_BROKER, Leaders};
 
-/// Warm-up seeds to try per broker, to find a warm-up that elects the real run's controller. If all brokers are equally
-/// likely to be elected, one seed in 20,000 finds no match.
-const ATTEMPTS_PER_BROKER: u64 = 10;
 /// Distance between the warm-up seeds that are tried for one seed, so that neighbouring seeds try different ones.
 const SEED_STRIDE: u64 = 1 << 32;
-/// Interval at which a warm-up is checked. It is abandoned if the wrong process holds a role.
-const STEP: Span = Span::from_ms(500);
 /// Head start of the intended ZooKeeper leader over the servers with lower ids.
 const HEAD_START: Span = Span::from_ms(500);
 /// Time for the first election, after which the servers with higher ids start.
 const ELECTION: Span = Span::from_secs(2);
-
-/// Holders of the roles that decide the effect of a fault; `None` where unknown.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Leaders {
-    controller: Option<ProcessId>,
-    zookeeper: Option<ProcessId>,
-}
-
-impl Leaders {
-    /// Handles an observation. Only the first cluster's roles are matched.
-    fn observe(&mut self, seen: &Observed, deployment: &Deployment) {
-        match seen.what {
-            _ if deployment.process(seen.process).is_none_or(|it| it.cluster != deployment.cluster) => {}
-            Observation::ControllerBegin { .. } | Observation::ActiveController { active: true } => {
-                self.controller = Some(seen.process);
-            }
-            Observation::ZkRole { role: ZkRole::Leading, .. } => self.zookeeper = Some(seen.process),
-            _ => {}
-        }
-    }
-
-    /// Returns the actual and the intended holder of each role whose holder is known in `wanted`.
-    fn against(self, wanted: Self) -> impl Iterator<Item = (Option<ProcessId>, ProcessId)> {
-        let roles = [(self.controller, wanted.controller), (self.zookeeper, wanted.zookeeper)];
-        roles.into_iter().filter_map(|(actual, wanted)| Some((actual, wanted?)))
-    }
-}
 
 /// Starting point of the simulated counterparts of one real run.
 #[derive(Debug)]
@@ -90,6 +56,17 @@ impl Start {
         Self { scenario: Arc::new(scenario), schedule, leaders: Leaders { zookeeper, ..real }, text }
     }
 
+    /// Returns the scenario of the simulated runs, with its faults listed.
+    pub(super) fn scenario(&self) -> Scenario {
+        self.schedule.written_into(&self.scenario)
+    }
+
+    /// Returns the same start for a variation of [`Self::scenario`] that has the same processes.
+    pub(super) fn with_scenario(&self, scenario: &Scenario) -> Self {
+        let schedule = Schedule::new(scenario.faults.clone());
+        Self { scenario: Arc::new(scenario.clone()), schedule, leaders: self.leaders, text: self.text.clone() }
+    }
+
     /// Returns a simulated run of `seed` with the real run's faults, and whether its warm-up elects the same leaders as
     /// the real run.
     pub(super) fn run(&self, seed: u64) -> (Run, bool) {
@@ -100,7 +77,7 @@ impl Start {
         let mut candidates = [None, self.leaders.controller]
             .into_iter()
             .flat_map(|early| start_ups().map(move |start_up| self.begin(Seeds { start_up, faults: seed }, early)));
-        match candidates.find(|run| self.is_reached_by(run.clone())) {
+        match candidates.find(|run| self.leaders.are_elected_in(run.clone())) {
             Some(run) => (run, true),
             None => (self.begin(seed.into(), None), false),
         }
@@ -111,22 +88,6 @@ impl Start {
         let mut run = Run::new(Arc::clone(&self.scenario), seeds, &self.schedule).beyond_violations();
         early.into_iter().for_each(|process| run.simulation_mut().start(process));
         run
-    }
-
-    fn is_reached_by(&self, mut run: Run) -> bool {
-        let mut leaders = Leaders::default();
-        let mut now = Instant::ZERO;
-        let deployment = Arc::clone(run.deployment());
-        while now < run.start() {
-            now = (now + STEP).min(run.start());
-            run.advance_to(now, &mut |seen: &Observed| leaders.observe(seen, &deployment), &mut |_| {
-                ControlFlow::Continue(())
-            });
-            if leaders.against(self.leaders).any(|(actual, wanted)| actual.is_some_and(|actual| actual != wanted)) {
-                return false;
-            }
-        }
-        leaders.against(self.leaders).all(|(actual, wanted)| actual == Some(wanted))
     }
 }
 

@@ -59,7 +59,7 @@ impl Session {
         };
         signal::rearm()?;
 
-        let mut errors = self.write_kept_recordings();
+        let mut errors = self.write_kept_recordings(spec);
         let exit = self.with_report(spec, stop, |report| self.publish(report, outputs, more, &mut errors))??;
         Ok(exit.with_output_errors(errors.into_iter().chain(ran.err())))
     }

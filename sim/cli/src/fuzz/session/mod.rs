@@ -12,6 +12,7 @@ use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
 use faultline_campaigns::fuzz::scored::{ScoredCase, ScoredEvent};
 use faultline_campaigns::fuzz::shards;
+use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::{Store, StoreError, keep_scored, lost_replays, open_scored};
 use faultline_record::record::Record;
 use faultline_report::report::answer;
@@ -201,11 +202,15 @@ impl Session {
     }
 
     /// Writes the kept recordings to the current directory. Returns the errors for those that could not be written.
-    fn write_kept_recordings(&mut self) -> Vec<Failure> {
+    fn write_kept_recordings(&mut self, spec: &Spec) -> Vec<Failure> {
+        let origin = match faultline_campaigns::fuzz::origin::of(spec) {
+            Ok(origin) => origin,
+            Err(why) => return vec![Failure::Input(why)],
+        };
         let mut missing = Vec::new();
         for (seed, record) in std::mem::take(&mut self.records).into_values() {
             let name = recording::default_file_name(&record);
-            if let Err(error) = faultline_record::file::write(&name, &record) {
+            if let Err(error) = faultline_record::file::write_with_origin(&name, &record, origin.as_ref()) {
                 missing.push(StoreError::from(error).into());
                 continue;
             }
