@@ -27,7 +27,7 @@ use crate::common::{
 };
 
 /// Flags for a campaign of a second or two: short fault phases and little traffic.
-const SMALL: &[&str] = &["--duration", "10s", "--partitions", "2", "--rate", "20"];
+const SMALL: &[&str] = &["--duration", "10s", "--partitions", "2", "--rate", "10"];
 
 fn fuzz(dir: &Path, args: &[&str]) -> Output {
     sim(dir, &[&["fuzz"], args, SMALL].concat())
@@ -320,7 +320,7 @@ fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
 #[test]
 fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
     let dir = test_dir();
-    let fixed = ["--within", "8", "--at-least", "8", "--shrink", "0s", "--topics", "1", "--rate", "20"];
+    let fixed = ["--within", "8", "--at-least", "8", "--shrink", "0s", "--topics", "1", "--rate", "5"];
     let hunt = |args: &[&str]| sim(dir.path(), &[&["defects", "hunt"], args, &fixed].concat());
     assert_exit(&hunt(&["no-min-isr"]), 0);
     // The same failures, while hunting an unrelated bug.

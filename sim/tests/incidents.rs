@@ -19,7 +19,12 @@ fn first<'a>(report: &'a str, label: &str) -> &'a str {
 }
 
 fn audit(cluster: &str, version: &str, status: i32) -> String {
-    run(&format!("audit --goal-only --seeds 1 --check --cluster @{cluster} --kafka-version {version}"), status)
+    run(
+        &format!(
+            "audit --goal-only --seeds 1 --check --survive site-lost --rate 2 --cluster @{cluster} --kafka-version {version}"
+        ),
+        status,
+    )
 }
 
 #[test]
@@ -99,7 +104,10 @@ fn a_violation_has_the_cause_of_its_stall() {
 
 #[test]
 fn a_known_bug_is_named_for_a_stall() {
-    let report = run("run @read-stall-cause-unknown.yaml --seed 1 --rate 6 -v", 0);
+    let report = run(
+        "run @read-stall-cause-unknown.yaml --seed 1 --rate 1 --duration 45s --set consumer.metadata.max.age.ms=60000 -v",
+        0,
+    );
     line_with(&report, &["Cause ", "Known bug read-replica-kept", "prolongs the stall"]);
 }
 
@@ -107,7 +115,10 @@ fn a_known_bug_is_named_for_a_stall() {
 fn a_cause_gives_the_rule_and_the_figure_that_decided() {
     // The reruns for a fix would take most of the time.
     let file = format!("{}/tests/data/incidents/throttle-above-write-rate.yaml", env!("CARGO_MANIFEST_DIR"));
-    let report = assert_exit(&sim_line(test_dir().path(), &format!("run {file} --seed 1 --keep-going -v")), 1);
+    let report = assert_exit(
+        &sim_line(test_dir().path(), &format!("run {file} --seed 1 --keep-going -v --rate 5 --set record.size=100kB")),
+        1,
+    );
     assert_contains(&report, &["New records alone need 1.0 MB/s", "which was not in the ISR"]);
 
     let report = run("run @old-timestamps.yaml --seed 1 -v", 0);
@@ -139,13 +150,16 @@ fn a_fault_shorter_than_every_timeout_is_blamed_on_none() {
 
 #[test]
 fn the_first_cause_is_that_of_the_headlines_stall() {
-    assert_contains(first(&run("--seed 1234 -v", 0), "Cause "), &["f2 \"delay +532.1ms"]);
+    assert_contains(
+        first(&run("--seed 1234 --topics 1 --partitions 4 --rate 10 -v", 0), "Cause "),
+        &["f2 \"delay +532.1ms"],
+    );
 }
 
 #[test]
 fn two_stops_at_once_get_a_sequence_and_no_more_replicas() {
     let report =
-        run("run @two-brokers.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 37 --duration 200s -v", 0);
+        run("run @two-brokers.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 4 --duration 200s -v", 0);
     assert_contains(first(&report, "Fix "), &["Do not run f1 \"stop broker5", "during f0 \"stop broker1"]);
     assert!(!report.contains("replication factor of"), "{report}");
 }
@@ -153,8 +167,10 @@ fn two_stops_at_once_get_a_sequence_and_no_more_replicas() {
 #[test]
 fn a_red_campaign_gives_the_audits_repair() {
     let cluster = "--cluster @witness-misplaced --kafka-version 3.6.2";
-    let report =
-        run(&format!("fuzz --fault-budget one-site --allow-known-bugs --max-lost 0 {cluster} --seeds 2..3"), 1);
+    let report = run(
+        &format!("fuzz --fault-budget one-site --allow-known-bugs --max-lost 0 {cluster} --seeds 2..3 --jobs 1"),
+        1,
+    );
     assert_contains(first(&report, "fix "), &["Reassign the partitions at risk of trades"]);
     assert!(
         !report.contains("zookeeper.session.timeout.ms=6000") && !report.contains("replication factor of"),
@@ -164,10 +180,9 @@ fn a_red_campaign_gives_the_audits_repair() {
 
 #[test]
 fn the_audit_measures_the_rpo_at_the_given_load_and_link() {
-    let goal =
-        "audit --goal-only --seeds 1 --check --cluster @mirror --kafka-version 3.9.1 --max-outage 10m --wan 35ms";
-    let report = run(&format!("{goal} --wan-loss 1% --throughput 500kB/s --max-lost 10"), 1);
-    assert!(line_with(&report, &["Failover "]).contains("lost at 500/s"), "{report}");
+    let goal = "audit --goal-only --seeds 1 --check --cluster @mirror --kafka-version 3.9.1 --max-outage 10m --wan 35ms --rate 2";
+    let report = run(&format!("{goal} --wan-loss 1% --throughput 50kB/s --max-lost 1"), 1);
+    assert!(line_with(&report, &["Failover "]).contains("lost at 50/s"), "{report}");
 
     let report = run(&format!("{goal} --throughput 20MB/s --max-lost 5"), 1);
     assert_contains(&report, &["RPO unbounded", "east.consumer.receive.buffer.bytes=-1 in mm2.properties"]);
@@ -176,7 +191,9 @@ fn the_audit_measures_the_rpo_at_the_given_load_and_link() {
 #[test]
 fn a_goal_that_is_met_names_the_harm_that_it_does_not_limit() {
     line_with(&audit("long-session", "3.9.1", 0), &["GOAL MET", "consumers stall for up to 5 min"]);
-    line_with(&audit("no-retries", "3.9.1", 0), &["GOAL MET", "sends fail in"]);
+    let no_retries =
+        run("audit --goal-only --seeds 1 --check --survive site-lost --cluster @no-retries --kafka-version 3.9.1", 0);
+    line_with(&no_retries, &["GOAL MET", "sends fail in"]);
 }
 
 #[test]
@@ -189,7 +206,7 @@ fn the_audit_moves_a_vote_before_it_adds_a_machine() {
 fn the_audit_raises_no_false_alarm() {
     line_with(&audit("one-without-rack", "3.9.1", 0), &["without broker.rack", "are assumed"]);
 
-    let report = run("audit --cluster @witness --kafka-version 3.6.2 --seeds 3..4", 0);
+    let report = run("audit --cluster @witness --kafka-version 3.6.2 --seeds 3..4 --rate 2", 0);
     line_with(&report, &["GOAL MET", "a known bug violates an invariant outside the goal"]);
 }
 

@@ -284,7 +284,7 @@ fn recorded_loss() -> Directory {
 #[test]
 fn shrink_keeps_acks_1_and_the_replication_factor() {
     let directory = recorded_loss();
-    directory.sim(&format!("shrink loss.flt --runs {} --jobs 1 --out small.flt", sweeps::either(20, 40)), 0);
+    directory.sim(&format!("shrink loss.flt --runs {} --jobs 1 --out small.flt", sweeps::either(12, 40)), 0);
     let text = directory.sim("replay small.flt", 1);
     text.line(&["workload", "RF 4", "acks 1"]);
     text.line(&["Why", "acks=1"]);

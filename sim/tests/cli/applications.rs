@@ -18,7 +18,7 @@ fn no_descendant_outlives_sim_however_it_ends() {
             let dir = test_dir();
             let pipe = dir.path().join("pipe");
             assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
-            let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
+            let mut sim = crate::common::program();
             sim.current_dir(dir.path()).args([command, "three-zones", "--", "sh", "-c", script]);
             let mut sim = sim.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
             let mut pipe = BufReader::new(std::fs::File::open(pipe).unwrap());

@@ -10,7 +10,7 @@ use crate::common::{assert_exit, errors, parse_lines, sim, test_dir, text, write
 fn json(dir: &Path, args: &[&str]) -> Vec<Value> {
     let output = sim(
         dir,
-        &[&["audit", "--seeds", "0..1", "--format", "json", "--partitions", "2", "--rate", "4"], args].concat(),
+        &[&["audit", "--seeds", "0..1", "--format", "json", "--partitions", "2", "--rate", "2"], args].concat(),
     );
     parse_lines(&assert_exit(&output, 0))
 }
@@ -26,7 +26,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
         scenarios::library::STRETCH_CLUSTER_BROKERS.iter().chain([&scenarios::library::STRETCH_CLUSTER_ZOO_CFG]);
     fs::create_dir(dir.path().join("stretch-cluster")).unwrap();
     files.for_each(|(path, content)| write(dir.path(), path, content));
-    let before = json(dir.path(), &["--cluster", "stretch-cluster/*", "--page", "audit.html"]);
+    let before = json(dir.path(), &["--cluster", "stretch-cluster/*", "--goal-only", "--page", "audit.html"]);
     assert_eq!(line(&before, "audit").unwrap()["goal_met"], false);
     let lost = line(&before, "failure").unwrap();
     let causes: Vec<&str> = lost["causes"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
@@ -55,7 +55,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
 
 #[test]
 fn a_healthy_three_zone_cluster_gets_no_recommendation() {
-    let output = sim(test_dir().path(), &["audit", "three-zones", "--seeds", "0..1", "--check"]);
+    let output = sim(test_dir().path(), &["audit", "three-zones", "--seeds", "0..1", "--check", "--rate", "2"]);
     let report = text(&output);
     assert!(
         output.status.success() && report.starts_with("GOAL MET") && !report.contains("Recommendation"),

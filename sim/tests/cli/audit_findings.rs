@@ -2,15 +2,17 @@
 
 use std::path::Path;
 
-use crate::common::{assert_exit, errors, sim, test_dir, write};
+use crate::common::{LIGHT_AUDIT, assert_exit, errors, sim, test_dir, write};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/census");
 
 /// Asserts the exit status with `--check`, and that the report has these phrases in this order. Returns the report.
 #[track_caller]
 fn assert_audit(arguments: &str, status: i32, phrases: &[&str]) -> String {
-    let words =
-        ["audit", "--seeds", "1", "--check", "--goal-only", "--rate", "2"].into_iter().chain(arguments.split('|'));
+    let words = ["audit", "--seeds", "1", "--check", "--goal-only"]
+        .into_iter()
+        .chain(LIGHT_AUDIT.split(' '))
+        .chain(arguments.split('|'));
     let report = assert_exit(&sim(Path::new(DATA), &Vec::from_iter(words)), status);
     let mut rest = report.as_str();
     for phrase in phrases {

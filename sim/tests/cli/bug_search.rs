@@ -11,8 +11,9 @@ fn hunt(arguments: &str) -> Vec<Value> {
 
 #[test]
 fn finds_are_counted_by_the_help_that_their_search_got() {
-    let lines = hunt("unfence-needs-log-end offsets-applied-late controller-vacancy-missed --within 128");
-    assert_eq!(lines[0]["settings"][0], "kafka.version=3.9.1");
+    assert_eq!(hunt("unfence-needs-log-end --within 1")[0]["settings"][0], "kafka.version=3.9.1");
+
+    let lines = hunt("producer-ids-repeated offsets-applied-late controller-vacancy-missed --within 2");
     assert_eq!(lines[1]["profile"], "applications");
     assert_eq!(lines[2]["kinds"], json!(["delete-controller"]));
     assert_eq!(lines[3]["found_by_scope"], json!({"generated": 1, "scenario": 1, "narrowed": 1}));

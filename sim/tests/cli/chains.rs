@@ -1,7 +1,5 @@
 //! The first cause follows the headline's stall to its fault and its setting.
 
-use std::process::Command;
-
 use serde_json::Value;
 
 use crate::common::{of_type, parse_lines, sim, test_dir, text};
@@ -90,7 +88,7 @@ fn retention_overtakes_a_mirror_that_is_cut_off() {
 #[test]
 fn withheld_tasks_are_named_with_their_setting_and_a_tested_fix() {
     let directory = test_dir();
-    let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut sim = crate::common::program();
     sim.current_dir(directory.path()).env_remove("FAULTLINE_FIX_RERUNS");
     let output = sim.args(["run", "mirror-beside-source", "--set", "active.rate=5"]).output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
@@ -102,7 +100,7 @@ fn withheld_tasks_are_named_with_their_setting_and_a_tested_fix() {
 #[test]
 fn a_retry_waits_for_the_stalled_flush_of_its_first_attempt() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/verdicts/retry-during-stalled-flush.yaml");
-    let output = Command::new(env!("CARGO_BIN_EXE_sim")).args(["run", path, "-v"]).output().unwrap();
+    let output = crate::common::program().args(["run", path, "-v"]).output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     let headline = text.lines().next().unwrap();
     assert!(headline.starts_with("DEGRADED") && headline.contains("100 s"), "{text}");

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::LIGHT;
-use crate::common::{assert_contains, assert_exit, assert_refused, line_with, sim_line, test_dir, write};
+use crate::common::{LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, line_with, sim_line, test_dir, write};
 
 const AUDIT: &str = "audit --goal-only --seeds 1 --kafka-version 4.1.1 --cluster conf";
 
@@ -61,7 +61,9 @@ fn a_denied_warning_fails_the_audit_and_annotates_its_line() {
 fn an_allowed_error_keeps_the_verdict_and_excuses_nothing_else() {
     let dir = test_dir();
     write_cluster(dir.path(), ["ams", "bru", "cph"], "min.insync.replicas=3");
-    let audit = |flags: &str, status| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --check {flags}")), status);
+    let audit = |flags: &str, status| {
+        assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LIGHT_AUDIT} --check {flags}")), status)
+    };
     assert_contains(&audit("--allow min-isr", 0), &["GOAL MISSED  ", "[min-isr, allowed]"]);
     audit("--allow no-quorum", 1);
     audit("--allow min-isr --set acks=1", 1);

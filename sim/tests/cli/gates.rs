@@ -207,13 +207,14 @@ fn loss_and_no_recovery_are_marked_even_if_a_gate_comes_first() {
 }
 
 #[test]
-fn the_headline_of_an_audit_agrees_with_its_exit_status() {
+fn the_headline_of_an_audit_agrees_with_its_exit_status_and_its_violation_has_a_bug() {
     let case = Case::new("", "");
     write(case.0.path(), "main.tf", include_str!("../data/verdicts/goal-met-exit-1/main.tf"));
     let text =
         case.sim("audit --cluster main.tf --seeds 1 --survive site-lost,link-cut --goal-only --page audit.html", 1);
     assert!(text.starts_with("FAIL  an invariant was violated") && !text.contains("nothing to change"), "{text}");
     line_with(&text, &["verdict", "write outage", "read outage"]);
+    line_with(&text, &["  Cause  ", "Known bug late-update-metadata", "with the bug fixed"]);
     line_with(&text, &["zone-1 lost", "30 s", " met"]);
     assert_contains(&case.read("audit.html"), &[r#""badge":"FAIL"#]);
 }

@@ -24,7 +24,7 @@ workload:
 
 const FUZZ: &str = "fuzz zookeeper-to-kraft --generate-configuration --profile migration --kafka-version fixed \
                     --zookeeper-version fixed";
-const AUDIT: &str = "audit --migration cluster.yaml --seeds 1 --goal-only";
+const AUDIT: &str = "audit --migration cluster.yaml --seeds 1 --goal-only --rate 2";
 
 #[track_caller]
 fn sim(line: &str, status: i32) -> String {
@@ -258,6 +258,8 @@ fn a_client_that_a_stranded_broker_misdirects_is_not_blamed_for_its_timeout() {
 base: migration-reply-lost
 cluster: {kafka: {defects: [finalized-too-early]}}
 workload: {topics: [{name: orders, partitions: 6, replication_factor: 3}]}
+# The misdirected clients retry without a pause, so a fast network would multiply the events.
+topology: {lan: {delay: 5ms}}
 phases: {faults: 90s, quiet_limit: 20s}
 schedule:
   steps:
@@ -320,7 +322,7 @@ fn the_batch_of_the_copy_may_already_change_a_partition() {
 
 #[test]
 fn a_rollback_that_discards_an_isr_expansion_is_named() {
-    let printed = run(&generated(3763), "--seed 3763 --start-up-seed 475 -v", 1);
+    let printed = run(include_str!("data/rollback-discards-expansion.yaml"), "--seed 3763 --start-up-seed 475 -v", 1);
     assert_contains(&printed, &["L-ISR-FULL violated", "while ZooKeeper was behind"]);
 }
 

@@ -130,7 +130,8 @@ fn write_cluster(directory: &Path, image: &str, configs: &str, replicas: &str) {
 }
 
 fn audit(directory: &Path, status: i32) -> Vec<Value> {
-    let words = ["audit", "--cluster", "conf", "--seeds", "1", "--goal-only", "--check", "--format", "json"];
+    let words =
+        ["audit", "--cluster", "conf", "--seeds", "1", "--goal-only", "--check", "--format", "json", "--rate", "2"];
     parse_lines(&assert_exit(&sim(directory, &words), status))
 }
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::common::{assert_contains, assert_exit, assert_refused, errors, sim_line, test_dir, write};
 
-const AUDIT: &str = "audit --seeds 1 --goal-only";
+const AUDIT: &str = "audit --seeds 1 --goal-only --rate 2";
 const SMALL: &str = "--seeds 1 --duration 5s --topics 1 --partitions 1 --rate 1";
 
 fn write_cluster(directory: &Path) {
@@ -23,6 +23,7 @@ fn an_imported_project_is_audited_and_fuzzed_without_flags() {
     write_cluster(dir.path());
     assert_exit(&sim_line(dir.path(), "import . --project --kafka-version 4.1.1 --set acks=all"), 0);
     assert_refused(&sim_line(dir.path(), "import . --project"), "faultline.yaml exists");
+    assert_refused(&sim_line(dir.path(), "import . -o faultline.yaml"), "would overwrite the project file");
 
     let audit = sim_line(dir.path(), AUDIT);
     assert_contains(&assert_exit(&audit, 0), &["GOAL MET", "Kafka 4.1.1"]);

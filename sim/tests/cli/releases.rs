@@ -1,7 +1,5 @@
 //! Broker and controller behaviour that depends on the Kafka release or on the node that reads an option, end to end.
 
-use std::process::Command;
-
 use serde_json::Value;
 
 use crate::common::{all_output, line_with, of_type, sim_line, test_dir, write};
@@ -225,7 +223,7 @@ fn a_run_names_the_behaviours_of_its_release_that_the_models_lack() {
 #[test]
 fn an_imported_scenario_remembers_which_node_set_an_option() {
     let import = format!("import {BROKERS} controller.properties --kafka-version 4.1.1");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut command = crate::common::program();
     let file = command.current_dir(DATA).args(import.split(' ')).output().expect("the binary runs").stdout;
     let file = String::from_utf8(file).expect("a scenario is UTF-8");
     let small = "mine.yaml --duration 1s --topics 1 --rate 10";

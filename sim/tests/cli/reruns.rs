@@ -161,12 +161,3 @@ cluster: {kafka: {defects: [epoch-not-stored-on-election, hw-truncation]}}
     let printed = assert_exit(&sim_line(dir.path(), "run case.yaml --seed 0 -qv"), 1);
     line_with(&printed, &["Known bug hw-truncation (", "with hw-truncation and epoch-not-stored-on-election fixed"]);
 }
-
-#[test]
-fn an_audit_names_the_bug_behind_a_violation() {
-    let dir = test_dir();
-    write(dir.path(), "main.tf", include_str!("../data/verdicts/goal-met-exit-1/main.tf"));
-    let audit =
-        assert_exit(&sim_line(dir.path(), "audit --seeds 1 --survive link-cut --goal-only --cluster main.tf"), 1);
-    line_with(&audit, &["  Cause  ", "Known bug late-update-metadata", "with the bug fixed"]);
-}

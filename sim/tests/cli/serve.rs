@@ -2,7 +2,7 @@
 
 use std::io::{BufRead, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 
 use serde_json::Value;
@@ -104,7 +104,7 @@ fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure()
     ];
     for (result, connects, flags, status, files) in table {
         let dir = test_dir();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+        let mut command = crate::common::program();
         command.current_dir(dir.path()).args(["serve", "--fixture=../a test[1.5]", "--site=zone-b"]).args(flags);
         let mut server = Server::spawn(command.stdin(Stdio::piped()));
         let own = &server.addresses["environment"]["KAFKA_BOOTSTRAP_SERVERS"];
@@ -125,7 +125,7 @@ fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure()
 #[test]
 fn tests_on_a_shared_cluster_get_their_own_verdicts_and_no_invented_topics() {
     let dir = test_dir();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut command = crate::common::program();
     command.current_dir(dir.path()).args(["serve", "--fixture=run", "--fixture-protocol=2"]);
     let mut server = Server::spawn(command.stdin(Stdio::piped()));
     assert_eq!(server.ok("GET /status", "")["leaders"].to_string(), "{}");

@@ -123,7 +123,7 @@ fn a_follower_that_catches_up_slowly_has_recovered() {
 
 #[track_caller]
 fn capacity(arguments: &str, status: i32) -> Value {
-    let text = sim("", &format!("audit {arguments} --goal-only --seeds 1 --format json"), status);
+    let text = sim("", &format!("audit {arguments} --rate 2 --goal-only --seeds 1 --format json"), status);
     serde_json::from_str(text.lines().rfind(|line| line.contains(r#""type":"capacity""#)).unwrap()).unwrap()
 }
 
@@ -152,10 +152,14 @@ fn the_audit_misses_its_goal_unless_replication_keeps_up_and_catches_up() {
 
 #[test]
 fn the_audit_checks_a_mirror_too() {
-    assert_eq!(capacity("mirror-wan-cut --throughput 3MB/s", 0)["keeps_up"], true);
-    assert_eq!(capacity("mirror-wan-cut --throughput 20MB/s", 0)["keeps_up"], false);
+    // Large records give the same throughput with a quarter of the events.
+    let keeps_up = |load: &str| {
+        capacity(&format!("mirror-wan-cut --set record.size=100kB --throughput {load}"), 0)["keeps_up"].take()
+    };
+    assert_eq!(keeps_up("3MB/s"), true);
+    assert_eq!(keeps_up("20MB/s"), false);
     // Its ten partitions can use only ten tasks.
-    assert_eq!(capacity("mirror-wan-cut --throughput 30MB/s --set mirror.tasks.max=32", 0)["keeps_up"], false);
+    assert_eq!(keeps_up("30MB/s --set mirror.tasks.max=32"), false);
 }
 
 #[test]

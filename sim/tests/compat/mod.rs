@@ -17,7 +17,7 @@ use std::process::{Command, Output};
 
 /// Returns a `sim` command that runs in `dir`.
 fn sim(dir: &Path, args: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut command = crate::common::program();
     command.current_dir(dir).env_remove("GITHUB_ACTIONS").env("FAULTLINE_FIX_RERUNS", "0").args(args);
     command
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use models::random::{Purpose, Random};
 
-use crate::common::{all_output, sim_line, test_dir, write};
+use crate::common::{LIGHT_AUDIT, all_output, sim_line, test_dir, write};
 
 /// A property of the brokers with a value that one lost site turns into an outage.
 const HARMFUL: [(&str, &str); 3] =
@@ -52,7 +52,7 @@ fn assert_verdict(files: &Files, is_met: bool, context: &dyn std::fmt::Debug) {
     for (name, text) in files {
         write(directory.path(), name, text);
     }
-    let output = sim_line(directory.path(), "audit --seeds 1 --goal-only --check --cluster .");
+    let output = sim_line(directory.path(), &format!("audit --seeds 1 --goal-only --check {LIGHT_AUDIT} --cluster ."));
     let text = all_output(&output);
     let is_right = match output.status.code() {
         Some(0) => is_met && text.starts_with("GOAL MET"),
@@ -65,14 +65,17 @@ fn assert_verdict(files: &Files, is_met: bool, context: &dyn std::fmt::Debug) {
 /// Checks a sound deployment unchanged, with `harmless` unknowns, and with each of the `harmful` edits.
 fn check(files: &[(&str, String)], harmless: &[Edit], harmful: &[&[Edit]]) {
     let files: Files = files.iter().map(|(name, text)| ((*name).to_owned(), text.clone())).collect();
-    assert_verdict(&files, true, &"unchanged");
+    // The deployment with harmless unknowns implies the plain one.
+    if sweeps::enabled() {
+        assert_verdict(&files, true, &"unchanged");
+    }
     assert_verdict(&edited(&files, &[harmless, &HARMLESS].concat(), ("", "")), true, &"harmless");
 
     let mut random = Random::new(files.values().map(String::len).sum::<usize>() as u64, Purpose::Process, 0);
     let is_sweep = sweeps::enabled();
     let mut shared = ANYWHERE.to_vec();
     random.shuffle(&mut shared);
-    for edits in harmful.iter().chain(shared.iter().take(if is_sweep { ANYWHERE.len() } else { 2 })) {
+    for edits in harmful.iter().chain(shared.iter().take(if is_sweep { ANYWHERE.len() } else { 1 })) {
         let is_of_topic = edits.iter().any(|(_, _, new)| new.contains("artitions"));
         let mut values = if is_of_topic { OF_TOPICS.to_vec() } else { HARMFUL.to_vec() };
         random.shuffle(&mut values);

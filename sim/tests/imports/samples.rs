@@ -136,7 +136,7 @@ fn event_streams_is_read_as_strimzi_also_with_a_placeholder() {
 #[test]
 fn rust_log_adds_diagnostics_on_stderr_only() {
     let import = |filter: &str| {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_sim"));
+        let mut command = crate::common::program();
         command.current_dir(directory("strimzi-jbod")).env("RUST_LOG", filter).args(["import", "kafka.yaml"]);
         let output = command.output().unwrap();
         assert!(output.status.success(), "{output:?}");

@@ -8,7 +8,8 @@ use models::random::{Purpose, Random};
 
 use super::import_in;
 use crate::common::{
-    assert_contains, assert_exit, assert_refused, command, of_type, parse_lines, sim_line, skipped, test_dir, write,
+    LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, command, of_type, parse_lines, sim_line, skipped,
+    test_dir, write,
 };
 
 const AUDIT: &str = "audit --seeds 1 --goal-only";
@@ -101,7 +102,7 @@ fn racks_with_a_common_prefix_are_one_site_unless_the_user_maps_them() {
         ("plain --set site.k1=ams --set site.k3=ams", "GOAL MISSED  the controller quorum is lost with ams"),
         ("plain --set brokers.ams=1,2", "GOAL MISSED  the controller quorum is lost with ams"),
     ] {
-        let report = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster {arguments}")), 0);
+        let report = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LIGHT_AUDIT} --cluster {arguments}")), 0);
         assert!(report.starts_with(expected), "{arguments}: {report}");
     }
 }

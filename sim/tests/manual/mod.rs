@@ -11,7 +11,7 @@ mod tables;
 use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
@@ -51,7 +51,7 @@ fn prose(page: &str) -> impl Iterator<Item = &str> {
 }
 
 fn sim(directory: &Path, words: &[impl AsRef<OsStr>]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory).args(words).output().expect("the binary runs")
+    crate::common::program().current_dir(directory).args(words).output().expect("the binary runs")
 }
 
 /// Returns the anchor that GitHub generates for each heading of the page.

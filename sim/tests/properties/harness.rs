@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 
 use models::random::{Purpose, Random, named};
 use serde_json::Value;
@@ -54,7 +54,7 @@ impl Case {
     /// Runs `sim COMMAND` on a scenario with the case's seed.
     pub(crate) fn command(&self, command: &str, scenario: &str, flags: &[&str]) -> Output {
         std::fs::write(self.directory.join("case.yaml"), scenario).unwrap();
-        let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
+        let mut sim = crate::common::program();
         sim.current_dir(&self.directory).args([command, "case.yaml", "--seed", &self.seed.to_string()]);
         sim.env("FAULTLINE_FIX_RERUNS", if self.tests_fixes { "" } else { "0" });
         sim.args(flags).output().unwrap()

@@ -1,7 +1,6 @@
 //! Headline, exit status, JSON and page agree, whatever the faults, gates and expectations.
 
 use std::collections::BTreeMap;
-use std::process::Command;
 
 use models::random::Random;
 use models::time::Span;
@@ -197,7 +196,7 @@ fn check_run_page(case: &Case, scenario: &str, report: &Report) -> Result<(), St
 
 fn check_campaign_page(case: &Case, flags: &[&str], report: &Report) -> Result<(), String> {
     let out = tempfile::tempdir_in(&case.directory).unwrap();
-    let mut survey = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut survey = crate::common::program();
     survey.current_dir(&case.directory).args(["survey", "case.yaml", "--out"]).arg(out.path());
     let status = survey.arg(format!("--seeds={}..{}", case.seed, case.seed + 1)).args(flags).output().unwrap().status;
     ensure!(status.code() == Some(report.exit), "`sim survey` ends with {status}");

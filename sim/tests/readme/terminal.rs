@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::common::{FIX_RERUNS, all_output, assert_exit, line_with, test_dir, write};
+use crate::common::{FIX_RERUNS, all_output, assert_exit, charge_to_test, line_with, test_dir, write};
 
 /// A directory in which commands run with `sim` on their `PATH`.
 pub(super) struct Terminal(tempfile::TempDir);
@@ -46,6 +46,7 @@ impl Terminal {
         let programs = Path::new(env!("CARGO_BIN_EXE_sim")).parent().unwrap();
         let mut shell = Command::new("sh");
         shell.current_dir(self.path()).env_remove("GITHUB_ACTIONS").env(FIX_RERUNS, "0");
+        charge_to_test(&mut shell);
         // With this variable, `sim` would print its commands as `cargo run`.
         shell.env_remove("CARGO_PKG_NAME");
         let output = shell.args(["-c", &format!("PATH=$0:$PATH; {line}")]).arg(programs).output().unwrap();

@@ -8,6 +8,7 @@ use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
+use crate::mirror::Mirror;
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
 use crate::workload::{Bursts, ClientGroup};
@@ -42,6 +43,14 @@ const THIN_BURST_RATE: u32 = 40;
 const THIN_SESSION_MS: u32 = 20_000;
 /// Shortest interval between a thin configuration's queries of end offsets.
 const THIN_END_OFFSETS: Span = Span::from_secs(2);
+/// One light configuration of a mirror or a migration in this many keeps its idle traffic.
+const UNTHINNED_LONG_RUN: u64 = 32;
+/// Steady records per second of the others.
+const LONG_RUN_RATE: u32 = 2;
+/// Shortest pause between the writes of their ZooKeeper test clients.
+const LONG_RUN_SESSION_PAUSE: Span = Span::from_secs(3);
+/// Shortest interval between their mirrors' heartbeat records.
+const MIRROR_HEARTBEAT_SECONDS: u32 = 10;
 /// Longest stretched wait of an idle fetch, in milliseconds.
 const IDLE_WAIT_MS: u32 = 2_000;
 /// A stretched wait is at most this fraction of a timeout that it feeds.
@@ -75,11 +84,55 @@ pub(super) fn thin_out(scenario: &mut Scenario, config_number: u64, max_rate: u3
     stretch_idle_polls(scenario);
 }
 
+/// Leaves out most idle traffic of mirrors and migrations, which wait for timers of minutes. Their faults are sparse, so
+/// the bursts cost little and stay.
+pub(super) fn thin_out_long_runs(scenario: &mut Scenario, config_number: u64) {
+    if Random::new(config_number, Purpose::World, named("idle traffic")).chance(1, UNTHINNED_LONG_RUN) {
+        return;
+    }
+    let mirrors = scenario.mirrors.clone();
+    *scenario = scenario.in_each_cluster(|one| {
+        let readers = Vec::from_iter(mirrors.iter().filter(|mirror| mirror.from == one.cluster_id));
+        if !readers.iter().any(|mirror| needs_backlog(mirror)) {
+            // A cluster that no mirror reads gets most of its records from one.
+            let rate = if readers.is_empty() && !mirrors.is_empty() { 1 } else { LONG_RUN_RATE };
+            one.workload.records_per_second = one.workload.records_per_second.min(rate);
+            one.limit_topics(one.workload.topics, THIN_PARTITIONS);
+        }
+
+        let workload = &mut one.workload;
+        workload.end_offsets_every = workload.end_offsets_every.map(|interval| interval.max(THIN_END_OFFSETS));
+        for sessions in &mut workload.sessions {
+            sessions.config.pause = sessions.config.pause.max(LONG_RUN_SESSION_PAUSE);
+        }
+        stretch_idle_polls(one);
+    });
+    for mirror in &mut scenario.mirrors {
+        if needs_backlog(mirror) {
+            // Even a light load's backlog then outlasts the wait for the first translation.
+            mirror.config.connect.emit_checkpoints_interval_seconds = 1;
+        }
+        let (consumer, connect) = (&mut mirror.config.consumer, &mut mirror.config.connect);
+        if consumer.fetch_min_bytes <= 1 {
+            stretch(&mut consumer.fetch_max_wait_ms, consumer.request_timeout_ms);
+        }
+        connect.emit_heartbeats_interval_seconds =
+            connect.emit_heartbeats_interval_seconds.max(MIRROR_HEARTBEAT_SECONDS);
+    }
+}
+
+/// Returns whether a mirror writes a sync for every record, and needs many fetches to read them back. Only such a backlog
+/// lets a restarted worker translate offsets with some of its syncs (`translate-from-stale-sync`).
+fn needs_backlog(mirror: &Mirror) -> bool {
+    mirror.config.connect.offset_lag_max == 0 && mirror.config.consumer.max_partition_fetch_bytes <= SMALL_FETCH
+}
+
+fn stretch(wait_ms: &mut u32, timeout_ms: u32) {
+    *wait_ms = IDLE_WAIT_MS.min(timeout_ms / WAITS_PER_TIMEOUT).max(*wait_ms);
+}
+
 /// Lengthens the waits of idle fetches, well within the timeouts that they feed. A record still ends a wait at once.
 pub fn stretch_idle_polls(scenario: &mut Scenario) {
-    let stretch = |wait_ms: &mut u32, timeout_ms: u32| {
-        *wait_ms = IDLE_WAIT_MS.min(timeout_ms / WAITS_PER_TIMEOUT).max(*wait_ms);
-    };
     let kafka = &mut scenario.cluster.kafka;
     for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
         let timeout_ms = config.replica_lag_time_max_ms.min(config.replica_socket_timeout_ms);

@@ -246,6 +246,8 @@ impl Swarm {
         if self.is_harsh() && load::is_light(config_number) {
             conditions::generate(&mut scenario, config_number);
             load::thin_out(&mut scenario, config_number, self.base.workload.records_per_second);
+        } else if self.configuration == Configuration::Varied && load::is_light(config_number) {
+            load::thin_out_long_runs(&mut scenario, config_number);
         }
         if self.configuration.is_generated() {
             start::generate(&mut scenario, &self.base, config_number);

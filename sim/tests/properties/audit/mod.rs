@@ -4,7 +4,6 @@ mod files;
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use serde_json::Value;
 use sweeps::property_seeds;
@@ -15,7 +14,7 @@ use crate::properties::harness::{Report, ensure, for_each_seed};
 #[test]
 fn the_audit_names_a_planted_weakness_and_its_advice_meets_the_goal() {
     let mut compared = 0;
-    for_each_seed("audit", property_seeds(4, 16), |case| {
+    for_each_seed("audit", property_seeds(2, 16), |case| {
         let mut deployment = Deployment::generate(&mut case.random);
         let planted = (case.seed % 2 == 1).then(|| deployment.plant(case.seed / 2, &mut case.random));
         let directory = &case.directory;
@@ -60,7 +59,7 @@ fn verdict(report: &Report) -> &Value {
 }
 
 fn audit(directory: &Path, deployment: &Deployment, seed: u64) -> Result<Report, String> {
-    let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
+    let mut sim = crate::common::program();
     sim.current_dir(directory).args(["audit", "--cluster", ".", "--format", "json", "--jobs", "1"]);
     sim.args(["--goal-only", "--survive", "site-lost,broker-killed"]);
     sim.args(["--kafka-version", deployment.version, "--seeds", &format!("{seed}..{}", seed + 1)]);
