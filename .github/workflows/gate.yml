@@ -8,10 +8,10 @@ on:
         description: Whether to run every step, whatever has changed.
         type: boolean
         required: true
-      base:
-        description: The commit since which changed paths select the costly steps.
-        type: string
-        default: ""
+      strict:
+        description: Whether a skipped or stale step fails the gate.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -23,13 +23,11 @@ env:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    # Without a cache, two cores need up to 120 and 75 minutes.
+    # Without a cache, two cores need up to 120 and 50 minutes.
     timeout-minutes: ${{ inputs.all && 180 || 120 }}
     steps:
       - uses: actions/checkout@v7
         with:
-          # The gate compares with CI_BASE.
-          fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
@@ -37,9 +35,16 @@ jobs:
         with:
           # Every ref can read the cache of main, and would only evict it by saving its own.
           save-if: ${{ github.ref == 'refs/heads/main' }}
+      - name: Keep the record of the costly steps between runs, since a workflow cannot commit it
+        uses: actions/cache@v5
+        with:
+          path: ${{ runner.temp }}/passed
+          key: passed-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: passed-
       - name: Run the gate as root, which the tests on network namespaces need
         env:
-          CI_BASE: ${{ inputs.base }}
+          CI_RECORD: ${{ runner.temp }}/passed
+          NO_SKIPS: ${{ inputs.strict && '1' || '' }}
           ALL: ${{ inputs.all && 'all' || '' }}
         run: |
           sudo git config --system --add safe.directory "$PWD"

@@ -37,7 +37,7 @@ jobs:
   gate:
     needs: version
     uses: ./.github/workflows/gate.yml
-    with: {all: true}
+    with: {all: true, strict: true}
 
   binaries:
     needs: version
