@@ -21,11 +21,10 @@ use crate::figures::GOAL_OUTAGE;
 use crate::source::flag;
 use crate::{Updates, progress};
 
-// The browser tests run the searches at their full size.
 /// Schedules per search. The page can continue with the next seeds.
-const SCHEDULES: u64 = if cfg!(test) { 40 } else { 100 };
+const SCHEDULES: u64 = 100;
 /// Most runs that shrinking may take.
-const SHRINK_RUNS: u64 = if cfg!(test) { 30 } else { 80 };
+const SHRINK_RUNS: u64 = 80;
 
 /// The kind of failure to look for. A violated invariant always counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
