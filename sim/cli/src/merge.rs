@@ -44,6 +44,7 @@ pub struct MergeArgs {
 /// # Errors
 /// The directories are not the finished shards of one campaign, or the output cannot be written.
 pub(super) fn merge(args: &MergeArgs, gates: &Gates) -> Result<Exit, Failure> {
+    crate::fuzz::stale::withdraw(&args.outputs)?;
     let out = args.outputs.out.as_deref().ok_or_else(|| Failure::Input("`sim merge` needs --out DIR".to_owned()))?;
     let shards = Shards::read(&args.directories)?;
     let spec = shards.spec().clone();

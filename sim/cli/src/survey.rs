@@ -157,6 +157,9 @@ impl SweepRunner {
 /// # Errors
 /// The input is invalid, or the output cannot be written.
 pub(super) fn survey(args: &SurveyArgs, gates: &Gates) -> Result<Exit, Failure> {
+    if !args.kubernetes.print_job {
+        crate::fuzz::stale::withdraw(&args.outputs)?;
+    }
     let named = args.scenario.as_deref();
     let (scenario, again) =
         Selection { named, cluster: &args.cluster, cut: &args.cut, changes: &args.changes }.scenario()?;

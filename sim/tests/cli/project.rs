@@ -121,6 +121,8 @@ fn a_doubtful_project_file_is_rejected() {
         (&["faultline.yml"], "cluster: [conf\n", "faultline.yml:"),
         (&["faultline.yaml", "faultline.yml"], "cluster: .\n", "are both project files"),
         (&[".faultline.yaml"], "cluster: .\n", "expected the name faultline.yaml"),
+        (&["faultline.json"], "{\"cluster\": \".\"}", "faultline.json: expected the name faultline.yaml"),
+        (&["FAULTLINE.toml"], "cluster = '.'\n", "expected the name faultline.yaml"),
         (&["faultline.yaml/file"], "", "faultline.yaml: "),
     ] {
         let dir = test_dir();
@@ -128,6 +130,14 @@ fn a_doubtful_project_file_is_rejected() {
             write(dir.path(), name, text);
         }
         assert_refused(&sim_line(dir.path(), &format!("fuzz {SMALL}")), expected);
+    }
+}
+
+#[test]
+fn a_summary_is_not_taken_for_a_project_file() {
+    let dir = test_dir();
+    for _ in 0..2 {
+        assert_exit(&sim_line(dir.path(), &format!("fuzz {SMALL} --json faultline.json")), 0);
     }
 }
 

@@ -108,6 +108,17 @@ fn a_killed_campaign_leaves_no_earlier_green_report() {
 }
 
 #[test]
+fn a_campaign_that_does_not_start_leaves_no_earlier_green_report() {
+    for line in ["fuzz --cluster missing", "survey small.yaml --out small.yaml", "merge missing --out merged"] {
+        let campaign = Campaign::new();
+        assert_exit(&campaign.run("survey small.yaml --seeds 1"), 0);
+        assert_exit(&campaign.run(line), 2);
+        assert_eq!([&campaign.json()["status"], &campaign.json()["complete"]], [&Value::Null, &json!(false)]);
+        assert_contains(&campaign.read("junit.xml"), &["errors=\"1\"", "did not start"]);
+    }
+}
+
+#[test]
 fn a_campaign_that_an_error_ends_passes_in_no_format() {
     let campaign = Campaign::new();
     // The search stores its corpus there after the first generation.

@@ -51,7 +51,10 @@ pub(super) fn rehearse(
     let count = |scenario: &Scenario| Some(likelihood(scenario, &target, &Guarded(gates), &budget)?.1.0);
     let why = if let Some(decisive) = Decisive::find(&recorded, &scenario, failed, &count) {
         decisive.to_string()
-    } else if let Some(difference) = missing_faults(&recorded, &scenario).filter(|_| !recurs && failed == 0) {
+    } else if !recurs
+        && failed == 0
+        && let Some(difference) = missing_faults(&recorded, &scenario)
+    {
         // The recorded faults fail with too few seeds to prove more than this.
         format!("{difference}, and even the recorded faults fail only with some seeds; choose another failure")
     } else {

@@ -15,6 +15,7 @@ mod report;
 mod reruns;
 pub(super) mod resume;
 pub(super) mod session;
+pub(super) mod stale;
 mod subject;
 
 use std::cell::RefCell;
@@ -65,6 +66,9 @@ const DEFAULT_SEEDS: (u64, u64) = (0, 100);
 /// # Errors
 /// The input is bad, or the output cannot be written.
 pub(super) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates) -> Result<Exit, Failure> {
+    if !args.show && !args.kubernetes.print_job {
+        stale::withdraw(&args.outputs)?;
+    }
     let mut request = request(args, more, gates)?;
     request.resume(args.outputs.out.as_deref(), args.scenario(), &args.cluster, &args.changes)?;
     let spec = &request.spec;

@@ -149,7 +149,7 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
     out.push_str(more);
     out.push_str(&known_bugs::text(report, dir));
     let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, noun));
-    // Nobody has the hosts of a generated or a built-in cluster.
+    // A generated or built-in cluster has no real hosts.
     let is_own_cluster = !report.spec.configuration.is_generated()
         && faultline_scenario::library::find(&report.spec.name).is_err()
         && report.spec.base().is_ok_and(|base| base.guests.is_empty());

@@ -143,7 +143,7 @@ fn given_options<'a>(subcommand: &'a Command, typed: &[OsString]) -> Option<Vec<
     Some(subcommand.get_arguments().filter(is_typed).collect())
 }
 
-/// Removes a project file that stands in place of the scenario from a command line, and returns it.
+/// Removes a project file that was passed as the scenario from a command line, and returns it.
 fn take_named(subcommand: &Command, typed: &mut Vec<OsString>) -> Option<PathBuf> {
     let matches = subcommand.clone().try_get_matches_from(&typed[1..]).ok()?;
     let scenario = subcommand.get_positionals().find(|argument| !argument.is_last_set())?;

@@ -9,9 +9,6 @@ use faultline_scenario::yaml::node::{self, Node, Value};
 
 use crate::{Failure, input, output};
 
-/// Names that are taken for mistakes.
-const MISSPELT: [&str; 4] = [".faultline.yaml", ".faultline.yml", "Faultline.yaml", "Faultline.yml"];
-
 /// The kinds of file that may have the project file's name.
 #[derive(PartialEq, Eq)]
 enum Kind {
@@ -89,9 +86,32 @@ fn find_in(dir: &Path) -> Result<Option<PathBuf>, Failure> {
         return Err(Failure::Input(format!("{first} and {second} are both project files; keep only one")));
     }
     if projects.is_empty()
-        && let Some(path) = present(dir, &MISSPELT).find(|path| kind(path) == Kind::Project)
+        && let Some(path) = misnamed(dir)
     {
         return Err(Failure::Input(format!("{}: expected the name {PROJECT_FILE} for a project file", path.display())));
     }
     Ok(projects.pop())
+}
+
+/// Returns a file that has nearly the name of a project file, and seems to be meant as one.
+fn misnamed(dir: &Path) -> Option<PathBuf> {
+    // A parent directory may allow access without a listing.
+    let entries = dir.join(".").read_dir().ok()?;
+    entries.flatten().map(|entry| dir.join(entry.file_name())).filter(|path| is_misnamed(path)).min()
+}
+
+fn is_misnamed(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    let Some(extension) = name.trim_start_matches('.').strip_prefix("faultline.") else { return false };
+    let text = || input::read(path).unwrap_or_default();
+    match extension {
+        "yaml" | "yml" => kind(path) == Kind::Project,
+        _ if !path.is_file() => false,
+        // A campaign's summary often has this name, and has a `cluster` too.
+        "json" => serde_json::from_str::<serde_json::Value>(&text()).is_ok_and(|root| {
+            root.get("type").is_none() && (root["cluster"].is_string() || root["cluster"].is_array())
+        }),
+        "toml" => text().lines().any(|line| line.starts_with("cluster")),
+        _ => false,
+    }
 }

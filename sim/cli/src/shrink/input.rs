@@ -62,7 +62,7 @@ impl ShrinkInput {
         let adjustments = diff::changes(&original.scenario, &scenario);
 
         let mut origin = file.as_ref().and_then(|file| file.origin.clone());
-        // Nobody has the hosts of a built-in scenario, and the other kinds cannot be restored.
+        // A built-in scenario has no real hosts, and the other kinds cannot be restored.
         let is_own = library::find(scenario.name.trim_end_matches("-min")).is_err();
         if origin.is_none() && is_own && scenario.others.is_empty() && scenario.guests.is_empty() {
             origin = Some(scenario.clone());
