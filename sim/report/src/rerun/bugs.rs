@@ -8,14 +8,15 @@ use std::ops::ControlFlow;
 
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
 use faultline_analysis::verdict::checker::in_order;
-use faultline_record::record::{Outcome, RecordedViolation};
+use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
+use faultline_run::guard::guard;
 use faultline_run::run::{Finished, Run, with_patched_upgrades};
 use faultline_scenario::Scenario;
 use faultline_scenario::operation::Operation;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::kafka::dynamic_config::Properties;
 use faultline_types::observation::Observed;
-use faultline_types::time::Span;
+use faultline_types::time::{Instant, Span};
 
 use super::allowance;
 use super::budget::{Budget, Untested};
@@ -90,6 +91,8 @@ struct Inquiry<'a> {
     suspects: BTreeSet<Defect>,
     /// The run up to the violation.
     original: Outcome,
+    /// The outcome of the latest rerun.
+    latest: Option<Outcome>,
     budget: Budget,
 }
 
@@ -117,7 +120,14 @@ impl<'a> Inquiry<'a> {
         let simultaneous = violated.iter().filter(|(_, other)| other.at <= first.at + SAME_FAILURE);
         let suspects = simultaneous.flat_map(|(report, _)| suspects(report.name, bugs)).collect();
         let violation = RecordedViolation { law: report.law.name().to_owned(), at: first.at, what: first.what.clone() };
-        Some(Self { plan, violation, suspects, original: finished.recorded.clone(), budget: Budget::THOROUGH })
+        Some(Self {
+            plan,
+            violation,
+            suspects,
+            original: finished.recorded.clone(),
+            latest: None,
+            budget: Budget::THOROUGH,
+        })
     }
 
     /// Tests the suspects. `first` is one whose mechanism the events show, or that a similar run has convicted.
@@ -134,7 +144,11 @@ impl<'a> Inquiry<'a> {
         if suspects.len() == 1 {
             return Ok(Found { culprits: suspects, ..Found::default() });
         }
-        let mut necessary = Vec::new();
+        let mut necessary = self.early_culprits(&suspects)?;
+        if !necessary.is_empty() {
+            return Ok(Found { culprits: self.without_coincidences(necessary), ..Found::default() });
+        }
+
         let mut ran = Vec::new();
         // Most suspects' branches never run, and one identical rerun clears a whole group of them.
         let group_size = if suspects.len() > GROUP { GROUP } else { 1 };
@@ -162,6 +176,31 @@ impl<'a> Inquiry<'a> {
         Ok(Found { culprits: if ran.is_empty() { together.clone() } else { ran }, together })
     }
 
+    /// Returns the necessary bugs among those that act before the latest rerun, with all suspects fixed, has ended. A
+    /// cluster that never recovers spends most of its events after that, waiting for its deadline.
+    fn early_culprits(&mut self, suspects: &[Defect]) -> Result<Vec<Defect>, Untested> {
+        let Outcome { ended, events, .. } = self.latest.take().expect("all suspects have been rerun");
+        if events * 2 > self.original.events {
+            return Ok(Vec::new());
+        }
+
+        let plan = self.plan;
+        let checkpoint = |fixed: &[Defect]| guard(|| checkpoint_at(ended, plan, fixed)).map_err(|_| Untested::Panic);
+        let original = checkpoint(&[])?;
+        let mut culprits = Vec::new();
+        for group in suspects.chunks(GROUP) {
+            if checkpoint(group)? == original {
+                continue;
+            }
+            for &bug in group {
+                if checkpoint(&[bug])? != original && self.rerun(&[bug])? == Fate::Gone {
+                    culprits.push(bug);
+                }
+            }
+        }
+        Ok(culprits)
+    }
+
     /// Tests the bugs that are not known to violate the invariant. One of so many fixes often shifts the timing, so
     /// this takes forked runs.
     fn search_unlisted(&mut self) -> Result<Found, Untested> {
@@ -180,11 +219,8 @@ impl<'a> Inquiry<'a> {
         if bugs.len() == 1 {
             return bugs;
         }
-        let warm_up = |fixed: &[Defect]| {
-            let mut run = begin_without(self.plan, fixed);
-            run.advance_to(run.start(), &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-            run.checkpoint()
-        };
+        let start = Instant::ZERO + self.plan.scenario.phases.warm_up;
+        let warm_up = |fixed: &[Defect]| checkpoint_at(start, self.plan, fixed);
         let original = warm_up(&[]);
         let later: Vec<_> = bugs.iter().copied().filter(|bug| warm_up(&[*bug]) == original).collect();
         if later.is_empty() { bugs } else { later }
@@ -199,6 +235,7 @@ impl<'a> Inquiry<'a> {
         if is_cut_short && !recurs(&finished) {
             finished = self.budget.run(self.original.events, || begin().beyond_violations(), &mut |_: &Observed| {})?;
         }
+        self.latest = Some(finished.outcome.clone());
         Ok(match recurs(&finished) {
             true if finished.recorded == self.original => Fate::Same,
             true => Fate::Changed,
@@ -232,6 +269,12 @@ impl<'a> Inquiry<'a> {
         Cause::new(CauseId::KnownDefect, Symptom::Violation, *at, format!("{subject} {invariant}: {proof}."))
             .with_fix(as_advice(&upgrades.join(" ")))
     }
+}
+
+fn checkpoint_at(at: Instant, plan: &Plan, fixed: &[Defect]) -> Checkpoint {
+    let mut run = begin_without(plan, fixed);
+    run.advance_to(at, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+    run.checkpoint()
 }
 
 /// Returns the bugs that a run has at any time.
