@@ -8,6 +8,8 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -70,10 +72,16 @@ def measure(is_complete: bool) -> Costs:
             # Valgrind would take longer to read the symbols than to run most commands.
             output("strip", "-o", str(directory / "sim"), str(program))
             program = directory / "sim"
-        for name in commands.COMMANDS:
-            cost = commands.measure(name, program, directory, is_complete)
-            print(f"{name}: {', '.join(f'{value:,} {unit}' for unit, value in cost.items())}", flush=True)
-            costs.update({(name, unit): value for unit, value in cost.items()})
+        measure_one = partial(commands.measure, program=program, directory=directory, with_instructions=is_complete)
+        with ThreadPoolExecutor(os.cpu_count()) as pool:
+            first = [name for name in commands.COMMANDS if name not in commands.READ_RECORDING]
+            results = {}
+            for names in (first, commands.READ_RECORDING):
+                results.update(dict(zip(names, pool.map(measure_one, names), strict=True)))
+
+    for name in commands.COMMANDS:
+        print(f"{name}: {', '.join(f'{value:,} {unit}' for unit, value in results[name].items())}")
+        costs.update({(name, unit): value for unit, value in results[name].items()})
     return costs
 
 

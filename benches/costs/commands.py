@@ -10,7 +10,7 @@ HERE = Path(__file__).resolve().parent
 LIGHT = "--topics 1 --partitions 6 --rate 10"
 ONE_KILL = "run three-zones --topics 1 --rate 10 --fault 'kill broker1' --partitions"
 
-# Each command with its exit status. They run in this order, in one directory.
+# Each command with its exit status. They run in one directory.
 COMMANDS = {
     "run": (f"{ONE_KILL} 10", 0),
     "run, 10 times the partitions": (f"{ONE_KILL} 100", 0),
@@ -32,6 +32,8 @@ COMMANDS = {
 }
 # The only command that searches for a fix. Elsewhere the reruns would hide the cost of the command's own work.
 WITH_FIXES = "run with a missed gate"
+# The commands that wait for its replay file.
+READ_RECORDING = ["explain", "shrink"]
 SHORT_OUTAGE_SECONDS = 12
 
 
@@ -57,7 +59,7 @@ def write_inputs(directory: Path) -> None:
 def measure(name: str, program: Path, directory: Path, with_instructions: bool) -> dict[str, int]:
     """Runs a command, and returns its simulations, its events, and its instructions in millions."""
     arguments, status = COMMANDS[name]
-    meter, log = directory / "meter.tsv", directory / "valgrind.log"
+    meter, log = directory / f"{name}.tsv", directory / f"{name}.log"
     meter.write_text("")
     environment = {"PATH": os.environ["PATH"], "FAULTLINE_METER": str(meter)}
     if name != WITH_FIXES:

@@ -87,6 +87,8 @@ fn an_interrupted_command_prints_its_partial_results() {
         ("defects hunt no-min-isr --at-least 10000", "no-min-isr"),
     ] {
         let mut work = super::sim(dir.path(), &typed.split(' ').collect::<Vec<_>>());
+        // The events depend on the moment of the signal, so the gate cannot limit them.
+        work.env_remove("FAULTLINE_METER");
         let mut work = work.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
         let mut printed = String::new();
         let mut out = BufReader::new(work.stdout.take().expect("it is piped"));
