@@ -9,6 +9,9 @@ use faultline_scenario::yaml::node::{self, Node, Value};
 
 use crate::{Failure, input, output};
 
+/// Size above which a file with another extension cannot be meant as a project.
+const MAX_PROJECT_BYTES: u64 = 1 << 20;
+
 /// The kinds of file that may have the project file's name.
 #[derive(PartialEq, Eq)]
 enum Kind {
@@ -103,10 +106,11 @@ fn misnamed(dir: &Path) -> Option<PathBuf> {
 fn is_misnamed(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
     let Some(extension) = name.trim_start_matches('.').strip_prefix("faultline.") else { return false };
-    let text = || input::read(path).unwrap_or_default();
+    // The ledger must not take the file for an input, since it may be this command's report.
+    let text = || std::fs::read_to_string(path).unwrap_or_default();
     match extension {
         "yaml" | "yml" => kind(path) == Kind::Project,
-        _ if !path.is_file() => false,
+        _ if !path.metadata().is_ok_and(|file| file.is_file() && file.len() <= MAX_PROJECT_BYTES) => false,
         // A campaign's summary often has this name, and has a `cluster` too.
         "json" => serde_json::from_str::<serde_json::Value>(&text()).is_ok_and(|root| {
             root.get("type").is_none() && (root["cluster"].is_string() || root["cluster"].is_array())
