@@ -166,7 +166,7 @@ const NOT_SHOWN: [&str; 5] = ["J-G0", "J-OFFSET-REGRESS", "L-NO-CHURN", "L-NO-SP
 #[test]
 fn every_invariant_is_exercised_by_the_library() {
     let shown = [
-        ("consumer-group-wan-cut", 0..2),
+        ("consumer-group-wan-cut", 0..sweeps::either(1, 2)),
         ("mirror-wan-cut", 0..1),
         ("kraft-stretch-cluster", 0..1),
         ("reassignment-over-flapping-wan", 0..1),
@@ -196,7 +196,7 @@ fn every_invariant_is_exercised_by_the_library() {
     };
     STRETCH_CLUSTER.iter().for_each(|judgement| note(&judgement.reports));
     for (name, seeds) in shown {
-        let is_large = scenario(name).workload.records_per_second >= 100;
+        let is_large = scenario(name).workload.records_per_second >= 50;
         let scenario = if is_large { light(name) } else { scenario(name) };
         seeds.for_each(|seed| note(&run(&scenario, seed).judgement.reports));
     }

@@ -79,6 +79,13 @@ fn small_cluster() -> Scenario {
     scenario
 }
 
+/// Returns all seeds below `count`, starting with the one that is known to end a search. If a model changes, the
+/// search only takes longer.
+fn seeds_from(first: u64, count: u32) -> impl Iterator<Item = u64> {
+    let count = u64::from(count);
+    (0..count).map(move |step| (first + step) % count)
+}
+
 fn parse(text: &str) -> Scenario {
     Scenario::parse("test.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
 }

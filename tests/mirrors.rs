@@ -8,7 +8,7 @@ use scenarios::mirror::Mirror;
 use scenarios::{Scenario, Seeds};
 use sim::run::Finished;
 
-use crate::{failures, parse, replaced, run, scenario, watch, watch_seeds};
+use crate::{failures, parse, replaced, run, scenario, seeds_from, watch, watch_seeds};
 
 /// The cut of `mirror-wan-cut`, as it appears in YAML.
 const CUT: &str = "fault: cut, from: london, to: frankfurt, direction: both";
@@ -71,12 +71,15 @@ fn a_mirror_at_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
 
 #[test]
 fn too_little_bandwidth_stops_a_mirror_completely() {
-    let narrow = scenario("mirror-narrow-wan");
+    // Large records need the same bandwidth with fewer events.
+    let load = ("records_per_second: 200\n      record_size: 1kB", "records_per_second: 20\n      record_size: 10kB");
+    let lag = ("records: 5000", "records: 500");
+    let narrow = with("mirror-narrow-wan", &[load, lag]);
     let finished = run(&narrow, 0);
     let bounded = finished.judgement.reports.iter().find(|report| report.law == Invariant::LagBounded).unwrap();
     let Outcome::Broken(violation) = &bounded.outcome else { panic!("{bounded:?}") };
     assert!(violation.what.contains("last read from the source"), "{}", violation.what);
-    let wide = run(&with("mirror-narrow-wan", &[("rate: 1mbit", "rate: 4mbit")]), 0);
+    let wide = run(&with("mirror-narrow-wan", &[load, lag, ("rate: 1mbit", "rate: 4mbit")]), 0);
     assert_eq!(failures(&wide), Vec::<String>::new());
 }
 
@@ -117,7 +120,7 @@ fn a_random_seed_finds_a_group_that_skips_records_on_failover() {
     let violated =
         |seed: &u64| failures(&run(&scenario, *seed)).iter().any(|error_message| error_message.contains(&shown.law));
     assert!(
-        (0..u64::from(shown.within)).any(|seed| violated(&seed)),
+        seeds_from(8, shown.within).any(|seed| violated(&seed)),
         "no seed below {} violates the invariant",
         shown.within
     );

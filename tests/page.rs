@@ -10,11 +10,7 @@ use sim::page::export::OpenMetrics;
 use sim::page::{self, Collector, Page};
 use sim::report::answer::Status;
 
-use crate::{parse, scenario, watch};
-
-fn page(name: &str, seed: u64) -> Page {
-    page_of(&scenario(name), seed)
-}
+use crate::{light, parse, scenario, watch};
 
 fn page_of(scenario: &Scenario, seed: u64) -> Page {
     let mut collector = Collector::new(scenario, &scenario.deployment(), Seeds::from(seed));
@@ -24,7 +20,7 @@ fn page_of(scenario: &Scenario, seed: u64) -> Page {
 
 #[test]
 fn a_page_shows_two_controllers_and_the_processes_that_were_cut_off() {
-    let page = page("wan-cut-two-controllers", 0);
+    let page = page_of(&light("wan-cut-two-controllers"), 0);
     let most = |title: &str| {
         let plot = page.plots.iter().find(|plot| plot.title == title).unwrap();
         assert!(plot.at.len() > 60 && plot.curves.iter().all(|curve| curve.values.len() == plot.at.len()));

@@ -16,7 +16,7 @@ fn with_defect(defect: Defect) -> Scenario {
     let mut scenario = scenario("stretch-cluster");
     scenario.cluster.kafka.defects = Defects::NONE.with(defect);
     (scenario.phases.faults, scenario.phases.random_timers) = (Span::from_secs(120), false);
-    (scenario.workload.topics, scenario.workload.records_per_second) = (1, sweeps::either(20, 100));
+    (scenario.workload.topics, scenario.workload.records_per_second) = (1, sweeps::either(10, 100));
     scenario
 }
 

@@ -82,7 +82,7 @@ fn a_producer_that_is_cut_off_stalls_the_last_stable_offset_until_its_timeout() 
 
 #[test]
 fn an_application_that_stops_is_reported_with_its_exception() {
-    let settings = [("transactions.on_fatal", "stop"), ("transactions.protocol", "1")];
+    let settings = [("transactions.on_fatal", "stop"), ("transactions.protocol", "1"), ("rate", "10")];
     let ran = run(crate::scenario("exactly-once-pipeline").with_settings(&settings).unwrap());
     let effect = ran.report.answer.effects.iter().find(|effect| effect.id == "application-stopped");
     assert_eq!(effect.map(|effect| effect.status), Some(Status::Degraded), "{}", ran.text());

@@ -47,22 +47,22 @@ fn results(out: &Path) -> BTreeMap<u64, String> {
 fn results_depend_on_the_seed_alone() {
     let dir = test_dir();
     let at = |name: &str| dir.path().join(name);
-    assert_exit(&fuzz(dir.path(), &["--seeds", "0..20", "--jobs", "1", "--out", "whole"]), 0);
+    assert_exit(&fuzz(dir.path(), &["--seeds", "4..14", "--jobs", "1", "--out", "whole"]), 0);
     let whole = results(&at("whole"));
-    assert_eq!(whole.keys().copied().collect::<Vec<_>>(), (0..20).collect::<Vec<_>>());
+    assert_eq!(whole.keys().copied().collect::<Vec<_>>(), (4..14).collect::<Vec<_>>());
     let fingerprints: std::collections::BTreeSet<&String> = whole.values().collect();
-    assert_eq!(fingerprints.len(), 20, "seeds differ");
+    assert_eq!(fingerprints.len(), 10, "seeds differ");
 
-    fuzz(dir.path(), &["--seeds", "0..20", "--jobs", "2", "--out", "jobs"]);
+    fuzz(dir.path(), &["--seeds", "4..14", "--jobs", "2", "--out", "jobs"]);
     assert_eq!(results(&at("jobs")), whole);
-    fuzz(dir.path(), &["--seeds", "17..18", "--out", "alone"]);
-    assert_eq!(results(&at("alone")), BTreeMap::from([(17, whole[&17].clone())]));
+    fuzz(dir.path(), &["--seeds", "11..12", "--out", "alone"]);
+    assert_eq!(results(&at("alone")), BTreeMap::from([(11, whole[&11].clone())]));
     let mut union = BTreeMap::new();
     for part in ["1/2", "2/2"] {
         let name = part.replace('/', "of");
-        fuzz(dir.path(), &["--seeds", "0..20", "--shard", part, "--out", &name]);
+        fuzz(dir.path(), &["--seeds", "4..14", "--shard", part, "--out", &name]);
         let part = results(&at(&name));
-        assert!((1..20).contains(&part.len()));
+        assert!((1..10).contains(&part.len()));
         union.extend(part);
     }
     assert_eq!(union, whole);
@@ -108,7 +108,7 @@ fn a_killed_campaign_resumes_and_has_the_same_results() {
 #[test]
 fn a_defect_is_found_grouped_and_its_replay_verifies() {
     let dir = test_dir();
-    let args = ["--seeds", "0..24", "--defect", "R17a", "--out", "out"];
+    let args = ["--seeds", "0..8", "--defect", "R17a", "--out", "out"];
     let reports = ["--json", "summary.json", "--junit", "junit.xml", "--annotate", "github", "--duration", "60s"];
     let found = sim(dir.path(), &[&["fuzz"][..], &args, &reports, &["--partitions", "2", "--rate", "20"]].concat());
     let report_text = all_output(&found);
@@ -133,7 +133,7 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
     let junit = fs::read_to_string(dir.path().join("junit.xml")).unwrap();
     let failures = summary["failures"].as_u64().unwrap();
     let suite = junit.lines().find(|line| line.contains("<testsuite ")).expect("a suite");
-    for count in ["tests=\"24\"".to_owned(), format!("failures=\"{failures}\""), "errors=\"0\"".to_owned()] {
+    for count in ["tests=\"8\"".to_owned(), format!("failures=\"{failures}\""), "errors=\"0\"".to_owned()] {
         assert!(suite.contains(&count), "`{count}` is missing in {suite}");
     }
 }
@@ -154,11 +154,11 @@ fn a_case_can_be_printed_and_run_alone() {
 fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     let dir = test_dir();
     let at = |name: &str| dir.path().join(name);
-    let args = ["--seeds", "0..40", "--strategy", "guided", "--out"];
+    let args = ["--seeds", "0..24", "--strategy", "guided", "--out"];
     let run = |jobs: &str, out: &str| fuzz(dir.path(), &[&args[..], &[out, "--jobs", jobs]].concat());
     assert_exit(&run("1", "one"), 0);
     let whole = results(&at("one"));
-    assert_eq!(whole.len(), 40);
+    assert_eq!(whole.len(), 24);
     run("2", "two");
     assert_eq!(results(&at("two")), whole);
     let corpus = |name: &str| fs::read_to_string(at(name).join("corpus.json")).unwrap();

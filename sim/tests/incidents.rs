@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use crate::common::{assert_contains, assert_exit, assert_refused, command, line_with, sim_line, test_dir, write};
+use crate::savings::{LONG_POLLS, ONE_KILL, SHORT_RECOVERY};
 
 /// Runs a command with reruns for fixes. A word that starts with `@` names one of the inputs.
 fn run(line: &str, status: i32) -> String {
@@ -19,10 +20,9 @@ fn first<'a>(report: &'a str, label: &str) -> &'a str {
 }
 
 fn audit(cluster: &str, version: &str, status: i32) -> String {
+    let goal = "audit --goal-only --seeds 1 --check --survive site-lost --rate 2";
     run(
-        &format!(
-            "audit --goal-only --seeds 1 --check --survive site-lost --rate 2 --cluster @{cluster} --kafka-version {version}"
-        ),
+        &format!("{goal} {LONG_POLLS} --set phases.quiet_hold=2s --cluster @{cluster} --kafka-version {version}"),
         status,
     )
 }
@@ -91,13 +91,13 @@ fn a_stall_is_followed_through_the_fault_that_kept_it_going_and_through_a_crash_
 
 #[test]
 fn a_violation_has_the_cause_of_its_stall() {
-    let report = run("run @mirror-record-too-large.yaml --seed 1 -v", 1);
+    let report = run(&format!("run @mirror-record-too-large.yaml --seed 1 -v {SHORT_RECOVERY}"), 1);
     assert_contains(first(&report, "Cause "), &["MESSAGE_TOO_LARGE", "message.max.bytes"]);
     assert_contains(first(&report, "Fix "), &["message.max.bytes=800000 on the brokers of target"]);
     assert!(!report.contains("ause unknown"), "{report}");
 
     let large = "run @base-kraft.yaml --rate 1 --duration 5s --set message.max.bytes=4000000 --set record.size=2MB";
-    let report = run(&format!("{large} -v"), 1);
+    let report = run(&format!("{large} -v {SHORT_RECOVERY}"), 1);
     assert_contains(first(&report, "Cause "), &["max.request.size=1048576", "RecordTooLargeException"]);
     run(&format!("{large} --set max.request.size=4000000"), 0);
 }
@@ -166,7 +166,7 @@ fn two_stops_at_once_get_a_sequence_and_no_more_replicas() {
 
 #[test]
 fn a_red_campaign_gives_the_audits_repair() {
-    let cluster = "--cluster @witness-misplaced --kafka-version 3.6.2";
+    let cluster = format!("--cluster @witness-misplaced --kafka-version 3.6.2 {LONG_POLLS} {SHORT_RECOVERY}");
     let report = run(
         &format!("fuzz --fault-budget one-site --allow-known-bugs --max-lost 0 {cluster} --seeds 2..3 --jobs 1"),
         1,
@@ -192,7 +192,7 @@ fn the_audit_measures_the_rpo_at_the_given_load_and_link() {
 fn a_goal_that_is_met_names_the_harm_that_it_does_not_limit() {
     line_with(&audit("long-session", "3.9.1", 0), &["GOAL MET", "consumers stall for up to 5 min"]);
     let no_retries =
-        run("audit --goal-only --seeds 1 --check --survive site-lost --cluster @no-retries --kafka-version 3.9.1", 0);
+        run(&format!("audit --goal-only --seeds 1 --check {ONE_KILL} --cluster @no-retries --kafka-version 3.9.1"), 0);
     line_with(&no_retries, &["GOAL MET", "sends fail in"]);
 }
 
@@ -206,7 +206,10 @@ fn the_audit_moves_a_vote_before_it_adds_a_machine() {
 fn the_audit_raises_no_false_alarm() {
     line_with(&audit("one-without-rack", "3.9.1", 0), &["without broker.rack", "are assumed"]);
 
-    let report = run("audit --cluster @witness --kafka-version 3.6.2 --seeds 3..4 --rate 2", 0);
+    let report = run(
+        "audit --cluster @witness --kafka-version 3.6.2 --seeds 3..4 --rate 2 --set phases.quiet_limit=150s --set phases.quiet_hold=2s",
+        0,
+    );
     line_with(&report, &["GOAL MET", "a known bug violates an invariant outside the goal"]);
 }
 

@@ -14,6 +14,7 @@ mod incidents;
 mod manual;
 mod properties;
 mod readme;
+mod savings;
 mod scenario_flags;
 mod shards;
 mod time_travel;

@@ -156,7 +156,7 @@ fn writes_below_min_isr_name_the_setting_and_the_error() {
 
 #[test]
 fn duplicates_account_for_the_difference_between_records_sent_and_delivered() {
-    let (text, summary) = run("duplicates-and-records-read.yaml --seed 1");
+    let (text, summary) = run("duplicates-and-records-read.yaml --seed 1 --partitions 2 --rate 100");
     let duplicates = summary.within("duplicates", 1..=20);
     text.head().line(&[&format!("{duplicates} duplicate"), "written"]);
     text.head().line(&["Cause", "enable.idempotence=false"]);
@@ -217,8 +217,11 @@ fn each_gate_fails_run_survey_and_fuzz_only_beyond_its_limit() {
     let fuzz = "fuzz --scenario stretch-cluster --keep-configuration --set acks=1 --duration 60s";
     // `harmed` loses records and stalls writes, but violates no invariant. `healthy` passes.
     for (harmed, healthy) in [
-        ("run power-loss-everywhere", "run stretch-cluster --cut 500ms --duration 60s"),
-        ("survey power-loss-everywhere --seeds 0..1", "survey stretch-cluster --cut 500ms --duration 60s --seeds 0..1"),
+        ("run power-loss-everywhere --duration 100s", "run stretch-cluster --cut 500ms --duration 60s"),
+        (
+            "survey power-loss-everywhere --duration 100s --seeds 0..1",
+            "survey stretch-cluster --cut 500ms --duration 60s --seeds 0..1",
+        ),
         (&format!("{fuzz} --seeds 2..4"), &format!("{fuzz} --seeds 4..5")),
     ] {
         let generous = "--max-outage 1h --max-lost 100000 --min-availability 1%";
@@ -277,7 +280,7 @@ fn a_min_isr_that_the_lost_quorum_hides_is_advice_and_no_cause() {
 /// A directory with `loss.flt`, the recording of a loss under `acks=1`.
 fn recorded_loss() -> Directory {
     let directory = Directory::new();
-    directory.sim(&format!("run acks-1-loss {SMALL} --record loss.flt"), 1);
+    directory.sim(&format!("run acks-1-loss {SMALL} --duration 90s --record loss.flt"), 1);
     directory
 }
 

@@ -5,13 +5,13 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::common::{assert_exit, errors, parse_lines, sim, test_dir, text, write};
+use crate::common::{assert_exit, errors, parse_lines, sim, sim_line, test_dir, text, write};
+use crate::savings::LONG_POLLS;
 
 fn json(dir: &Path, args: &[&str]) -> Vec<Value> {
-    let output = sim(
-        dir,
-        &[&["audit", "--seeds", "0..1", "--format", "json", "--partitions", "2", "--rate", "2"], args].concat(),
-    );
+    let line =
+        format!("audit --seeds 0..1 --format json --partitions 2 --rate 2 {LONG_POLLS} --set phases.quiet_hold=2s");
+    let output = sim(dir, &[&Vec::from_iter(line.split(' ')), args].concat());
     parse_lines(&assert_exit(&output, 0))
 }
 
@@ -55,7 +55,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
 
 #[test]
 fn a_healthy_three_zone_cluster_gets_no_recommendation() {
-    let output = sim(test_dir().path(), &["audit", "three-zones", "--seeds", "0..1", "--check", "--rate", "2"]);
+    let output = sim_line(test_dir().path(), &format!("audit three-zones --seeds 0..1 --check --rate 2 {LONG_POLLS}"));
     let report = text(&output);
     assert!(
         output.status.success() && report.starts_with("GOAL MET") && !report.contains("Recommendation"),
@@ -97,7 +97,16 @@ fn a_failure_can_be_printed_as_a_scenario_and_bad_input_is_refused() {
 #[test]
 fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
     let dir = test_dir();
-    let lines = json(dir.path(), &["stretch-cluster"]);
+    let lines = json(
+        dir.path(),
+        &[
+            "stretch-cluster",
+            "--emergency",
+            "--goal-only",
+            "--survive",
+            "site-lost,site-isolated,slow-site,broker-killed",
+        ],
+    );
     let emergency =
         |name: &str| &lines.iter().find(|line| line["failure"] == name).expect("it is audited")["emergency"];
     assert!(emergency("london slow").is_null() && emergency("broker killed").is_null());
@@ -121,7 +130,16 @@ fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
 fn risks_of_a_library_are_listed_with_fixes_in_its_own_terms() {
     let lines = json(
         test_dir().path(),
-        &["three-zones", "--set", "producer.client=sarama", "--set", "acks=all", "--goal-only"],
+        &[
+            "three-zones",
+            "--set",
+            "producer.client=sarama",
+            "--set",
+            "acks=all",
+            "--goal-only",
+            "--survive",
+            "broker-killed",
+        ],
     );
     let risk = line(&lines, "risk").expect("sarama gives up after three retries");
     assert_eq!(risk["id"], "sarama-retries");

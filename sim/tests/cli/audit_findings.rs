@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use crate::common::{LIGHT_AUDIT, assert_exit, errors, sim, test_dir, write};
+use crate::savings::{ONE_KILL, SHORT_RECOVERY};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/census");
 
@@ -12,6 +13,7 @@ fn assert_audit(arguments: &str, status: i32, phrases: &[&str]) -> String {
     let words = ["audit", "--seeds", "1", "--check", "--goal-only"]
         .into_iter()
         .chain(LIGHT_AUDIT.split(' '))
+        .chain(SHORT_RECOVERY.split(' '))
         .chain(arguments.split('|'));
     let report = assert_exit(&sim(Path::new(DATA), &Vec::from_iter(words)), status);
     let mut rest = report.as_str();
@@ -19,6 +21,12 @@ fn assert_audit(arguments: &str, status: i32, phrases: &[&str]) -> String {
         rest = rest.split_once(phrase).unwrap_or_else(|| panic!("`{phrase}` is missing or misplaced in\n{report}")).1;
     }
     report
+}
+
+/// Like [`assert_audit`], for a weakness that already shows when one broker is killed.
+#[track_caller]
+fn assert_misses_kill(arguments: &str, phrases: &[&str]) -> String {
+    assert_audit(&format!("{}|{arguments}", ONE_KILL.replace(' ', "|")), 1, phrases)
 }
 
 #[test]
@@ -36,7 +44,10 @@ fn only_the_topics_at_fault_are_changed_and_the_plans_are_written() {
 #[test]
 fn internal_topics_are_audited_without_a_client_that_uses_them() {
     assert_audit("--cluster|witness", 1, &["__consumer_offsets", "Set offsets.topic.replication.factor=4"]);
-    assert_audit("--cluster|zk", 1, &["offsets.topic.replication.factor=1", "Set offsets.topic.replication.factor=3"]);
+    assert_misses_kill(
+        "--cluster|zk",
+        &["offsets.topic.replication.factor=1", "Set offsets.topic.replication.factor=3"],
+    );
     assert_audit(
         "--cluster|kafka.yaml|internal.txt",
         1,
@@ -60,7 +71,7 @@ fn the_broker_that_matters_is_the_one_killed() {
 #[test]
 fn todays_state_is_a_finding_and_needs_no_change_of_settings() {
     let phrases = ["orders-0 is below min ISR now", "Probably down", "back into every ISR"];
-    assert!(!assert_audit("--cluster|kafka.yaml|shrunk-isr.txt", 1, &phrases).contains("Recommendation"));
+    assert!(!assert_misses_kill("--cluster|kafka.yaml|shrunk-isr.txt", &phrases).contains("Recommendation"));
     assert_audit("--cluster|kafka.yaml|unknown-broker.txt", 1, &["broker 9", "payments-1 falls below min ISR"]);
 }
 
@@ -102,9 +113,8 @@ fn a_plan_or_runbook_is_audited_for_the_state_that_it_leaves() {
     let directory = test_dir();
     let step = "{at: 1s, step: set-config, options: {min.insync.replicas: 3}}";
     write(directory.path(), "steps.yaml", format!("base: three-zones\nschedule: {{steps: [{step}]}}"));
-    assert_audit(
+    assert_misses_kill(
         directory.path().join("steps.yaml").to_str().unwrap(),
-        1,
         &["after the steps", "min.insync.replicas=3"],
     );
 }
@@ -139,7 +149,7 @@ fn a_later_file_does_not_hide_a_producer_with_acks_1() {
     write(directory.path(), "safe.properties", "acks=all\n");
     let safe = directory.path().join("safe.properties");
     let arguments = format!("--cluster|kafka.yaml|healthy.txt|acks-1.properties|{}", safe.display());
-    assert_audit(&arguments, 1, &["GOAL MISSED  acks=1", "Edit", "acks-1.properties:"]);
+    assert_misses_kill(&arguments, &["GOAL MISSED  acks=1", "Edit", "acks-1.properties:"]);
 }
 
 #[test]
@@ -180,9 +190,8 @@ fn the_acks_of_a_client_in_a_subdirectory_count() {
     write(directory.path(), "kafka.yaml", include_str!("../data/census/kafka.yaml"));
     std::fs::create_dir(directory.path().join("apps")).unwrap();
     write(directory.path(), "apps/billing.properties", "acks=1\n");
-    assert_audit(
+    assert_misses_kill(
         &format!("--cluster|{}", directory.path().display()),
-        1,
         &["GOAL MISSED  acks=1", "billing.properties:1"],
     );
 }
@@ -194,7 +203,7 @@ fn a_runbook_names_the_topics_of_the_imported_cluster() {
     for base in ["", "base: three-zones\n"] {
         write(directory.path(), "steps.yaml", format!("{base}{schedule}"));
         let arguments = format!("{}/steps.yaml|--cluster|kafka.yaml|healthy.txt", directory.path().display());
-        assert_audit(&arguments, 1, &["after the steps", "of orders fall below min ISR"]);
+        assert_misses_kill(&arguments, &["after the steps", "of orders fall below min ISR"]);
     }
 }
 

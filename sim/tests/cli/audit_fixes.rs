@@ -6,6 +6,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::common::{assert_exit, parse_lines, sim, test_dir};
+use crate::savings::{LONG_POLLS, SHORT_RECOVERY};
 
 /// Audits a directory of `data/fixes`, makes the edits, and audits again. Returns the recommendation.
 fn follow_advice(case: &str, flags: &[&str]) -> Value {
@@ -14,8 +15,10 @@ fn follow_advice(case: &str, flags: &[&str]) -> Value {
         let file = file.unwrap();
         fs::copy(file.path(), dir.path().join(file.file_name())).unwrap();
     }
-    let audit =
-        ["audit", "--cluster", "*", "--seeds", "1", "--partitions", "1", "--rate", "2", "--goal-only", "--check"];
+    let line = format!(
+        "audit --cluster * --seeds 1 --partitions 1 --rate 2 --goal-only --check {LONG_POLLS} {SHORT_RECOVERY}"
+    );
+    let audit = Vec::from_iter(line.split(' '));
     let before = parse_lines(&assert_exit(&sim(dir.path(), &[&audit, flags, &["--format", "json"]].concat()), 1));
     let advice = before.into_iter().find(|line| line["type"] == "recommendation").unwrap();
     crate::common::apply_edits(dir.path(), &advice);
@@ -25,7 +28,7 @@ fn follow_advice(case: &str, flags: &[&str]) -> Value {
 
 #[test]
 fn the_stored_min_isr_is_lowered_by_a_command() {
-    let advice = follow_advice("min-isr-3", &["--kafka-version", "4.1.1"]);
+    let advice = follow_advice("min-isr-3", &["--kafka-version", "4.1.1", "--survive", "broker-killed"]);
     assert!(advice["commands"].to_string().contains("--entity-default --add-config min.insync.replicas=2"), "{advice}");
 }
 

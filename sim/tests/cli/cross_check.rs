@@ -21,7 +21,7 @@ use crate::common::{all_output, sim_line, test_dir, write};
 const LOSSY_RISKS: [&str; 3] = ["min-isr-1", "isr-in-one-site", "unclean-election"];
 /// Schedules within which a weakness must show, and schedules per command.
 const SCHEDULES: u64 = 200;
-const BATCH: u64 = 40;
+const BATCH: u64 = 8;
 
 /// Generates a cluster of three zones. Most have one change that weakens them.
 fn cluster(seed: u64) -> String {

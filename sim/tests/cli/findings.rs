@@ -4,6 +4,7 @@ use std::path::Path;
 
 use super::LIGHT;
 use crate::common::{LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, line_with, sim_line, test_dir, write};
+use crate::savings::ONE_KILL;
 
 const AUDIT: &str = "audit --goal-only --seeds 1 --kafka-version 4.1.1 --cluster conf";
 
@@ -39,8 +40,9 @@ fn every_kind_of_id_is_described() {
 fn a_denied_warning_fails_the_audit_and_annotates_its_line() {
     let dir = test_dir();
     write_cluster(dir.path(), ["ams", "bru", "cph"], "min.insync.replicas=1");
-    let audit =
-        |flags: &str, status| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --annotate github {flags}")), status);
+    let audit = |flags: &str, status| {
+        assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} --annotate github {flags}")), status)
+    };
     let place = "file=conf/k1.properties,line=7,title=min-isr-1::";
     assert_contains(&audit("--check", 0), &["with 1 warning", "[min-isr-1]", &format!("\n::warning {place}")]);
     assert_contains(
@@ -51,7 +53,7 @@ fn a_denied_warning_fails_the_audit_and_annotates_its_line() {
     line_with(&audit("--max-read-outage 1s", 1), &["FAIL  ", "read outage", "the goal was met"]);
 
     write(dir.path(), "faultline.yaml", "cluster: [conf]\nkafka_version: 4.1.1\ndeny: [min-isr-1]\n");
-    assert_exit(&sim_line(dir.path(), "audit --goal-only --seeds 1"), 1);
+    assert_exit(&sim_line(dir.path(), &format!("audit --goal-only --seeds 1 {ONE_KILL}")), 1);
     // The file's finding is not one of a run, where a typed one is an error.
     assert_exit(&sim_line(dir.path(), "run --duration 5s --rate 5"), 0);
     assert_refused(&sim_line(dir.path(), "run --deny min-isr-1"), "only the audit of a cluster");
@@ -62,7 +64,7 @@ fn an_allowed_error_keeps_the_verdict_and_excuses_nothing_else() {
     let dir = test_dir();
     write_cluster(dir.path(), ["ams", "bru", "cph"], "min.insync.replicas=3");
     let audit = |flags: &str, status| {
-        assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LIGHT_AUDIT} --check {flags}")), status)
+        assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LIGHT_AUDIT} {ONE_KILL} --check {flags}")), status)
     };
     assert_contains(&audit("--allow min-isr", 0), &["GOAL MISSED  ", "[min-isr, allowed]"]);
     audit("--allow no-quorum", 1);
@@ -72,13 +74,12 @@ fn an_allowed_error_keeps_the_verdict_and_excuses_nothing_else() {
 #[test]
 fn a_denied_finding_of_a_run_is_stored_with_its_failure() {
     let dir = test_dir();
-    let case = format!("wan-cut-zero-controllers {LIGHT}");
+    let case = format!("wan-cut-zero-controllers {LIGHT} --duration 100s");
     assert_exit(&sim_line(dir.path(), &format!("run {case}")), 0);
     assert_exit(&sim_line(dir.path(), &format!("run {case} --deny failed-sends --record it.flt")), 1);
     assert_contains(&assert_exit(&sim_line(dir.path(), "replay it.flt"), 1), &["the same run", "failed-sends"]);
     let survey = assert_exit(&sim_line(dir.path(), &format!("survey {case} --seeds 1 --deny failed-sends")), 1);
     line_with(&survey, &["repeat", "--deny failed-sends"]);
-    let fuzz =
-        format!("fuzz {case} --profile wan --keep-configuration --duration 100s --seeds 17..18 --deny write-outage");
+    let fuzz = format!("fuzz {case} --profile wan --keep-configuration --seeds 17..18 --deny write-outage");
     assert_contains(&assert_exit(&sim_line(dir.path(), &fuzz), 1), &["write-outage"]);
 }

@@ -43,7 +43,10 @@ fn a_passing_run_states_the_consequence_the_fault_and_one_cause() {
 #[test]
 fn a_run_that_stopped_or_lost_records_never_says_that_nothing_was_lost() {
     for scenario in ["no-min-isr", "acks-1-loss"] {
-        let report = assert_exit(&sim(test_dir().path(), &["run", scenario, "--topics", "1", "--rate", "10"]), 1);
+        let report = assert_exit(
+            &sim(test_dir().path(), &["run", scenario, "--topics", "1", "--rate", "10", "--duration", "90s"]),
+            1,
+        );
         assert!(!report.to_lowercase().contains("nothing was lost"), "{report}");
     }
 }

@@ -4,6 +4,7 @@ use scenarios::Scenario;
 use serde_json::{Value, json};
 
 use crate::common::{assert_contains, assert_exit, assert_refused, line_with, parse_lines, sim_line, test_dir, write};
+use crate::savings::SHORT_RECOVERY;
 
 const CLUSTER: &str = "
 topology:
@@ -112,7 +113,7 @@ fn a_missed_bound_is_recorded_replayed_and_shrunk() {
     let case = Case::new(&faults, "expect: {read_outage: <= 60s}");
     let headline = case.headline("run case.yaml", 1);
     assert_contains(&case.sim("replay case-0.flt", 1), &[&headline, "the same run"]);
-    case.sim("shrink case-0.flt --runs 30 --out small.flt", 0);
+    case.sim("shrink case-0.flt --runs 15 --jobs 1 --out small.flt", 0);
     let small = case.sim("replay small.flt", 1);
     assert!(small.contains("read_outage <= 1m; measured") && !small.contains("pause controller103"), "{small}");
 }
@@ -210,8 +211,8 @@ fn loss_and_no_recovery_are_marked_even_if_a_gate_comes_first() {
 fn the_headline_of_an_audit_agrees_with_its_exit_status_and_its_violation_has_a_bug() {
     let case = Case::new("", "");
     write(case.0.path(), "main.tf", include_str!("../data/verdicts/goal-met-exit-1/main.tf"));
-    let text =
-        case.sim("audit --cluster main.tf --seeds 1 --survive site-lost,link-cut --goal-only --page audit.html", 1);
+    let audit = "audit --cluster main.tf --seeds 1 --survive site-lost,link-cut --goal-only --page audit.html";
+    let text = case.sim(&format!("{audit} {SHORT_RECOVERY}"), 1);
     assert!(text.starts_with("FAIL  an invariant was violated") && !text.contains("nothing to change"), "{text}");
     line_with(&text, &["verdict", "write outage", "read outage"]);
     line_with(&text, &["  Cause  ", "Known bug late-update-metadata", "with the bug fixed"]);

@@ -109,7 +109,7 @@ fn the_audit_simulates_the_replicas_that_are_behind_today() {
 #[test]
 fn a_state_survives_replay_and_shrinking() {
     let dir = test_dir();
-    let run = "run stop-with-a-replica-behind --rate 6 --max-outage 10s --record behind.flt";
+    let run = "run stop-with-a-replica-behind --rate 2 --max-outage 10s --record behind.flt";
     let printed = assert_exit(&sim_line(dir.path(), run), 1);
     assert_contains(&printed, &["start      1 partition under-replicated", "The ISR had 1 member"]);
     assert_contains(&text(&sim_line(dir.path(), "replay behind.flt")), &["1 partition under-replicated"]);

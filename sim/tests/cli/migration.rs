@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::common::{assert_contains, assert_exit, assert_refused, parse_lines, sim_line, test_dir, write};
+use crate::savings::LONG_POLLS;
 
 const CLUSTER: &str = "
 topology:
@@ -80,7 +81,7 @@ fn audit_imported(name: &str, text: &str, status: i32) -> String {
     let dir = test_dir();
     write(dir.path(), name, text);
     assert_exit(&sim_line(dir.path(), &format!("import {name} --kafka-version 3.8.0 --out cluster.yaml")), 0);
-    assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --survive rolling-restart")), status)
+    assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LONG_POLLS} --survive rolling-restart")), status)
 }
 
 #[test]
@@ -130,7 +131,7 @@ fn confluents_operator_gets_the_steps_of_its_job() {
     write(dir.path(), "cfk.yaml", resource("Zookeeper", "zookeeper", "") + &kafka);
     let import = "import cfk.yaml --kafka-version 3.9.1 --replication-factor 3 --out cluster.yaml";
     assert_exit(&sim_line(dir.path(), import), 0);
-    let printed = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --survive rolling-restart")), 0);
+    let printed = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LONG_POLLS} --survive rolling-restart")), 0);
     assert_contains(&printed, &["KRaftMigrationJob", "kraft-migration-trigger-rollback-to-zk"]);
     let scenario = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --show rollback-no-failure")), 0);
     assert!(scenario.contains("keep-controller-epoch") && !scenario.contains("keep-migration-znode"), "{scenario}");
@@ -154,7 +155,7 @@ fn msk_is_blocked_only_by_its_own_prerequisites() {
         let dir = test_dir();
         write(dir.path(), "main.tf", text);
         assert_exit(&sim_line(dir.path(), "import main.tf --out cluster.yaml"), 0);
-        let output = sim_line(dir.path(), &format!("{AUDIT} --survive rolling-restart"));
+        let output = sim_line(dir.path(), &format!("{AUDIT} {LONG_POLLS} --survive rolling-restart"));
         let printed = assert_exit(&output, problem.is_some().into());
         let headline = problem.map_or("GOAL MET".to_owned(), |problem| format!("BLOCKED  {problem}"));
         assert!(printed.starts_with(&headline) && printed.contains("UpdateClusterKafkaVersion"), "{printed}");
@@ -175,7 +176,8 @@ fn an_only_replica_on_ephemeral_storage_passes_no_restart() {
         write(dir.path(), name, text);
         let import = format!("import {name} --kafka-version 3.9.1 --replication-factor 1 --out cluster.yaml");
         assert_exit(&sim_line(dir.path(), &import), 0);
-        let audit = "audit cluster.yaml --seeds 1 --goal-only --survive rolling-restart --check";
+        let audit =
+            format!("audit cluster.yaml --seeds 1 --goal-only --survive rolling-restart --check --rate 2 {LONG_POLLS}");
         let headline = |more: &str, status| assert_exit(&sim_line(dir.path(), &format!("{audit} {more}")), status);
         assert_contains(&headline("--migration", 1), &["BLOCKED  ", "the migration's restarts erase"]);
         assert!(headline("", 1).starts_with("CANNOT JUDGE"), "{name}");

@@ -307,7 +307,7 @@ fn shrink_distinguishes_a_passing_run_from_bad_input() {
 #[test]
 fn compound_faults_need_brokers() {
     let dir = test_dir();
-    let output_text = |name: &str, kinds: &str| {
+    let output_text = |name: &str, kinds: &str, load: &str| {
         let scenario = scenarios::library::find(name).expect("it is in the library").scenario();
         let mut scenario = scenario.unwrap_or_else(|errors| panic!("{errors:?}"));
         (scenario.faults, scenario.chaos) = (Vec::new(), None);
@@ -315,12 +315,12 @@ fn compound_faults_need_brokers() {
         let text = text.split("schedule:").next().expect("the part before");
         let text = format!("{text}\nschedule:\n  chaos: {{faults: 1, weights: {{{kinds}}}}}\n");
         write(dir.path(), "story.yaml", text);
-        sim(dir.path(), &["run", "story.yaml", "-v", "--seed", "2", "--duration", "60s"])
+        sim_line(dir.path(), &format!("run story.yaml -v --seed 2 --duration 60s {load}"))
     };
-    let see_saw = output_text("stretch-cluster", "see-saw: 1");
+    let see_saw = output_text("stretch-cluster", "see-saw: 1", LIGHT);
     let begun = text(&see_saw).lines().filter(|line| line.starts_with("schedule   f")).count();
     assert!(begun >= 2, "a compound fault consists of several faults: {}{}", text(&see_saw), errors(&see_saw));
-    assert_refused(&output_text("zookeeper-2-2-cut", "see-saw: 1"), "see-saw need brokers; set their weights to 0");
+    assert_refused(&output_text("zookeeper-2-2-cut", "see-saw: 1", ""), "see-saw need brokers; set their weights to 0");
 }
 
 #[test]

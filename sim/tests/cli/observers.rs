@@ -6,6 +6,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::common::{assert_contains, assert_exit, of_type, parse_lines, sim, sim_line, test_dir, write};
+use crate::savings::{LONG_POLLS, SHORT_RECOVERY};
 
 /// Returns constraints with these numbers of replicas and observers in `west` and `east`.
 fn constraints(replicas: [u16; 2], observers: [u16; 2], policy: &str) -> String {
@@ -130,9 +131,8 @@ fn write_cluster(directory: &Path, image: &str, configs: &str, replicas: &str) {
 }
 
 fn audit(directory: &Path, status: i32) -> Vec<Value> {
-    let words =
-        ["audit", "--cluster", "conf", "--seeds", "1", "--goal-only", "--check", "--format", "json", "--rate", "2"];
-    parse_lines(&assert_exit(&sim(directory, &words), status))
+    let audit = "audit --cluster conf --seeds 1 --goal-only --check --format json --rate 2";
+    parse_lines(&assert_exit(&sim_line(directory, &format!("{audit} {LONG_POLLS} {SHORT_RECOVERY}")), status))
 }
 
 #[test]

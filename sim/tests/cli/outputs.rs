@@ -32,7 +32,7 @@ const FILES: [(&str, &str, &str, &str); 22] = [
     ("run", "drill.json --on mine.yaml", "drill.json mine.yaml", "journal"),
     ("report", "run.flt", "run.flt", "out"),
     ("shrink", "run.flt --runs 2", "run.flt", "out"),
-    ("audit", "mine.yaml --seeds 1 --goal-only", "mine.yaml", "page out junit"),
+    ("audit", "mine.yaml --seeds 1 --goal-only --survive controller-killed", "mine.yaml", "page out junit"),
     ("fuzz", "mine.yaml --seeds 0..1", "mine.yaml", "json junit"),
     ("fuzz", "--cluster conf --seeds 0..1", "conf/server.properties", "json"),
     ("survey", "mine.yaml --seeds 0..1", "mine.yaml", "json junit"),

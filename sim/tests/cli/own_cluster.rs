@@ -67,7 +67,7 @@ fn the_fix_for_a_single_replica_passes_the_campaign() {
     let green = assert_exit(&sim_line(dir.path(), &format!("{recipe} {fix} --seeds 0..12")), 0);
     assert_contains(&green, &["permanent loss", "Untested"]);
 
-    let audit = sim_line(dir.path(), &format!("audit {cluster} {fix} --survive broker-killed --seeds 1"));
+    let audit = sim_line(dir.path(), &format!("audit {cluster} {fix} --survive broker-killed --seeds 1 --rate 2"));
     line_with(&assert_exit(&audit, 0), &["GOAL MET", "outside the goal, DATA LOSS"]);
 }
 

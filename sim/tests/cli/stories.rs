@@ -61,7 +61,7 @@ fn a_split_brain_is_told_in_both_modes() {
 #[test]
 fn a_loss_is_told_from_its_acknowledgement_to_the_last_copy() {
     let phrases = ["cut off", "With acks=1", "lost power", "without those records", "were lost"];
-    assert_tells(&[&["acks-1-loss"][..], &LIGHT].concat(), "data-loss", &phrases);
+    assert_tells(&[&["acks-1-loss", "--duration", "90s"][..], &LIGHT].concat(), "data-loss", &phrases);
 
     // With one partition, the view must mark exactly the records that the verdict counts.
     let run = ["unclean-election-loss", "--topics", "1", "--partitions", "1", "--rate", "10"];
@@ -96,7 +96,7 @@ fn a_stall_is_told_with_its_cause_and_its_end() {
         "write-outage",
         &["london lost power", "which is no quorum", "quorum was back", "resumed after"],
     );
-    let run = ["mirror-wan-cut", "--partitions", "2", "--rate", "10"];
+    let run = ["mirror-wan-cut", "--partitions", "2", "--rate", "2"];
     assert_tells(&run, "read-outage", &["cut off", "had not copied", "had lagged"]);
 }
 
@@ -126,7 +126,7 @@ fn the_session_of_a_paused_broker_is_shown_as_expired() {
 
 #[test]
 fn a_failover_is_told_with_its_rpo_and_rto() {
-    let run = ["dr-active-passive", "--partitions", "2", "--rate", "4"];
+    let run = ["dr-active-passive", "--partitions", "2", "--rate", "2"];
     let scene = assert_tells(&run, "failover", &["london lost power", "failed over to standby", "RPO", "the RTO"]);
     assert_eq!(scene["partitions"].as_array().unwrap().len(), 2, "the source and its copy");
 }

@@ -6,6 +6,7 @@ use crate::common::{
     FIX_RERUNS, assert_contains, assert_exit, assert_refused, command, line_with, parse_lines, sim_line, test_dir,
     write,
 };
+use crate::savings::{ONE_KILL, SHORT_RECOVERY};
 
 /// A round trip of 30 ms, over which Kafka's default buffers carry 2.1 MB/s.
 const WAN: &str = "
@@ -129,20 +130,21 @@ fn capacity(arguments: &str, status: i32) -> Value {
 
 #[test]
 fn the_audit_misses_its_goal_unless_replication_keeps_up_and_catches_up() {
-    let at =
-        |flags: &str, status| capacity(&format!("three-zones --partitions 36 --check --throughput {flags}"), status);
+    let at = |flags: &str, status| {
+        capacity(&format!("three-zones --partitions 36 {SHORT_RECOVERY} --check --throughput {flags}"), status)
+    };
     // One fetcher carries 32.5 MB/s, of which the traffic takes 15. Each of two copies half of the data.
     let rebuild = at("30MB/s --data-size 350GB", 0)["recoveries"][0]["rebuild_s"].as_u64().unwrap();
     assert!((9_500..10_500).contains(&rebuild), "{rebuild} s");
     let stuck = at("80MB/s", 1);
     assert!(stuck["keeps_up"] == true && stuck["recoveries"][0]["catch_up_s"].is_null(), "{stuck}");
-    assert_eq!(at("30MB/s --wan-bandwidth 50Mbit", 1)["bottleneck"]["is_link"], true);
+    assert_eq!(at(&format!("30MB/s --wan-bandwidth 50Mbit {ONE_KILL}"), 1)["bottleneck"]["is_link"], true);
     for (flags, limit) in [
         ("120MB/s", "receive_buffer"),
         ("240MB/s --set replica.socket.receive.buffer.bytes=-1", "send_buffer"),
         ("30MB/s --wan-loss 1%", "packet_loss"),
     ] {
-        let slow = at(flags, 1);
+        let slow = at(&format!("{flags} {ONE_KILL}"), 1);
         assert_eq!(slow["keeps_up"], false);
         assert_eq!(slow["bottleneck"]["limit"], limit);
         let fix: Vec<&str> = slow["fix"]["set"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
@@ -171,6 +173,13 @@ fn goodput_is_compared_with_measurements() {
     };
     assert_exit(&compare(r#""rtt_ms": 30, "goodput_MBps": 0.5"#), 0);
     assert_contains(&assert_exit(&compare(r#""rtt_ms": 30, "goodput_MBps": 1"#), 1), &["differs"]);
+    assert_contains(
+        &assert_exit(&compare(r#""rig": "brokers", "rtt_ms": 30, "goodput_MBps": 0.5"#), 0),
+        &["1 of 1 on brokers"],
+    );
     assert_refused(&compare(r#""rtt_ms": 0, "goodput_MBps": 1"#), "points.jsonl:1: expected rtt_ms from");
-    assert_contains(&sim("", "fidelity --case tcp-goodput --seeds 1", 0), &["6 of 6 on brokers"]);
+    // The gate's validation also compares all built-in points.
+    if sweeps::enabled() {
+        assert_contains(&sim("", "fidelity --case tcp-goodput --seeds 1", 0), &["6 of 6 on brokers"]);
+    }
 }

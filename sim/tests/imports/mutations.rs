@@ -5,12 +5,15 @@ use std::collections::BTreeMap;
 use models::random::{Purpose, Random};
 
 use crate::common::{LIGHT_AUDIT, all_output, sim_line, test_dir, write};
+use crate::savings::{ONE_KILL, SHORT_RECOVERY};
 
 /// A property of the brokers with a value that one lost site turns into an outage.
 const HARMFUL: [(&str, &str); 3] =
     [("min.insync.replicas", "3"), ("default.replication.factor", "1"), ("offsets.topic.replication.factor", "2")];
 /// The same for a topic.
 const OF_TOPICS: [(&str, &str); 1] = [("min.insync.replicas", "3")];
+
+const SITE_LOST: &str = "--survive site-lost";
 
 type Files = BTreeMap<String, String>;
 
@@ -46,13 +49,21 @@ fn edited(files: &Files, edits: &[Edit], (key, value): (&str, &str)) -> Files {
     files
 }
 
+/// Returns the goal that harmful edits must miss. A weak setting already misses the cheaper one.
+fn goal_for(edits: &[Edit]) -> &'static str {
+    let text = String::from_iter(edits.iter().map(|(_, _, new)| new.to_lowercase()));
+    let is_setting = ["value", "acks", "factor", "min_isr"].iter().any(|word| text.contains(word));
+    if is_setting && !sweeps::enabled() { ONE_KILL } else { SITE_LOST }
+}
+
 #[track_caller]
-fn assert_verdict(files: &Files, is_met: bool, context: &dyn std::fmt::Debug) {
+fn assert_verdict(files: &Files, goal: &str, is_met: bool, context: &dyn std::fmt::Debug) {
     let directory = test_dir();
     for (name, text) in files {
         write(directory.path(), name, text);
     }
-    let output = sim_line(directory.path(), &format!("audit --seeds 1 --goal-only --check {LIGHT_AUDIT} --cluster ."));
+    let line = format!("audit --seeds 1 --goal-only --check {goal} {LIGHT_AUDIT} {SHORT_RECOVERY} --cluster .");
+    let output = sim_line(directory.path(), &line);
     let text = all_output(&output);
     let is_right = match output.status.code() {
         Some(0) => is_met && text.starts_with("GOAL MET"),
@@ -67,9 +78,11 @@ fn check(files: &[(&str, String)], harmless: &[Edit], harmful: &[&[Edit]]) {
     let files: Files = files.iter().map(|(name, text)| ((*name).to_owned(), text.clone())).collect();
     // The deployment with harmless unknowns implies the plain one.
     if sweeps::enabled() {
-        assert_verdict(&files, true, &"unchanged");
+        assert_verdict(&files, SITE_LOST, true, &"unchanged");
     }
-    assert_verdict(&edited(&files, &[harmless, &HARMLESS].concat(), ("", "")), true, &"harmless");
+    for goal in [SITE_LOST, ONE_KILL] {
+        assert_verdict(&edited(&files, &[harmless, &HARMLESS].concat(), ("", "")), goal, true, &"harmless");
+    }
 
     let mut random = Random::new(files.values().map(String::len).sum::<usize>() as u64, Purpose::Process, 0);
     let is_sweep = sweeps::enabled();
@@ -81,7 +94,7 @@ fn check(files: &[(&str, String)], harmless: &[Edit], harmful: &[&[Edit]]) {
         random.shuffle(&mut values);
         let count = if is_sweep && edits.iter().any(|(_, _, new)| new.contains("VALUE")) { values.len() } else { 1 };
         for value in values.into_iter().take(count) {
-            assert_verdict(&edited(&files, edits, value), false, &(edits, value));
+            assert_verdict(&edited(&files, edits, value), goal_for(edits), false, &(edits, value));
         }
     }
 }

@@ -11,6 +11,7 @@ use crate::common::{
     LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, command, of_type, parse_lines, sim_line, skipped,
     test_dir, write,
 };
+use crate::savings::{ONE_KILL, SHORT_RECOVERY};
 
 const AUDIT: &str = "audit --seeds 1 --goal-only";
 
@@ -29,7 +30,9 @@ fn write_cluster(directory: &Path, name: &str, racks: [&str; 3], more: &str) {
 fn an_unread_value_withholds_the_verdict_until_it_is_given() {
     let dir = test_dir();
     write_cluster(dir.path(), "conf", ["ams", "bru", "cph"], "min.insync.replicas=${MIN_ISR}");
-    let audit = |more: &str, status| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {more}")), status);
+    let audit = |more: &str, status| {
+        assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} {SHORT_RECOVERY} {more}")), status)
+    };
     let report = audit("--cluster conf --plan-dir plans --page page.html", 0);
     let opening = "CANNOT JUDGE  conf/k1.properties:7: `min.insync.replicas` is a placeholder\n  To settle  Give the value with --set min.insync.replicas=N.\n";
     assert!(report.starts_with(opening) && !report.contains("Fix") && !dir.path().join("plans").exists(), "{report}");
@@ -102,7 +105,8 @@ fn racks_with_a_common_prefix_are_one_site_unless_the_user_maps_them() {
         ("plain --set site.k1=ams --set site.k3=ams", "GOAL MISSED  the controller quorum is lost with ams"),
         ("plain --set brokers.ams=1,2", "GOAL MISSED  the controller quorum is lost with ams"),
     ] {
-        let report = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {LIGHT_AUDIT} --cluster {arguments}")), 0);
+        let line = format!("{AUDIT} {LIGHT_AUDIT} {SHORT_RECOVERY} --cluster {arguments}");
+        let report = assert_exit(&sim_line(dir.path(), &line), 0);
         assert!(report.starts_with(expected), "{arguments}: {report}");
     }
 }
@@ -134,7 +138,7 @@ fn a_weak_acks_in_source_code_withholds_the_verdict() {
     let dir = test_dir();
     write_cluster(dir.path(), "conf", ["ams", "bru", "cph"], "min.insync.replicas=2");
     write(dir.path(), "app/producer.py", "import kafka\nkafka.KafkaProducer(acks=1)\n");
-    let audit = |more: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster . {more}")), 0);
+    let audit = |more: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} --cluster . {more}")), 0);
     assert!(audit("").starts_with("CANNOT JUDGE  ./app/producer.py:2: "));
     assert!(audit("--set acks=all").starts_with("GOAL MET"));
 }

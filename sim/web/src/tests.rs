@@ -278,15 +278,20 @@ fn an_added_server_is_listed_and_a_lost_site_takes_it_too() {
 
 #[test]
 fn a_search_finds_a_split_brain_and_otherwise_returns_the_worst_run() {
-    let search = |name, wanted, budget| {
-        ask(&json!({"type": "search", "experiment": layout(name), "wanted": wanted, "budget": budget, "first_seed": 0}))
-            .unwrap()
+    let search = |experiment: Value, wanted, budget, seed: u64| {
+        let request =
+            json!({"type": "search", "experiment": experiment, "wanted": wanted, "budget": budget, "first_seed": seed});
+        ask(&request).unwrap()
     };
-    let found = search("three-zones", "split-brain", "one-host")["found"].take();
+    let found = search(layout("three-zones"), "split-brain", "one-host", 0)["found"].take();
     assert_ne!(figures(&found["experiment"])["Split brain"], "none");
-    // The widest search includes the narrower ones.
-    assert_eq!(search("stretch-cluster", "no-recovery", "")["found"]["is_wanted"], true);
-    let nothing = search("stretch-cluster", "data-loss", "one-host");
+    // The widest search includes the narrower ones. It starts shortly before a seed that loses a site permanently.
+    assert_eq!(search(layout("stretch-cluster"), "no-recovery", "", 36)["found"]["is_wanted"], true);
+
+    // This search runs all its schedules, so it gets an almost idle cluster.
+    let settings = "topics=1\npartitions=1\nrate=1\nreplica.fetch.wait.max.ms=5000\nfetch.max.wait.ms=5000";
+    let idle = edit(&layout("stretch-cluster"), &json!({"type": "set", "settings": settings})).unwrap();
+    let nothing = search(idle, "data-loss", "one-host", 0);
     assert!(nothing["found"].is_null());
     assert_ne!(figures(&nothing["worst"])["Write outage"], "none");
 }

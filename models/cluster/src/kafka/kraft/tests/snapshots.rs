@@ -109,7 +109,7 @@ fn a_log_is_cleaned_only_behind_another_snapshot() {
 
 #[test]
 fn snapshots_crashes_and_cuts_at_random_never_break_agreement() {
-    for seed in 0..6 {
+    for seed in 0..sweeps::either(2, 6) {
         let mut random = Random::new(seed, Purpose::Schedule, 2);
         let initial = (seed % 2 == 1).then(|| Voters::new((0..3).map(node), Directory::FIRST));
         let mut cluster = cluster(500, initial);

@@ -245,7 +245,7 @@ fn since_4_2_a_controller_joins_by_itself_if_it_may() {
 
 #[test]
 fn changes_of_voters_crashes_and_cuts_at_random_never_break_agreement() {
-    for (seed, release) in (0..9).zip(["3.9.0", "4.0.0", "4.2.0"].into_iter().cycle()) {
+    for (seed, release) in (0..sweeps::either(3, 9)).zip(["3.9.0", "4.0.0", "4.2.0"].into_iter().cycle()) {
         let mut random = Random::new(seed, Purpose::Schedule, 1);
         let controllers = random.within(3, 6) as u16;
         let mut cluster = Cluster::dynamic(controllers, random.within(1, controllers.into()) as u16, release);

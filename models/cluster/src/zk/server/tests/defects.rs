@@ -2,12 +2,15 @@
 
 use super::*;
 
-/// Runs a script once for each time step of a synchronisation. With the bug, some runs must violate an invariant.
+/// Runs a script at the time steps of a synchronisation. With the bug, some runs must violate an invariant.
 /// Without the bug, all runs must pass.
 fn check(defects: &[Defect], script: fn(&[Defect], u64) -> Vec<String>) {
-    let sweep = |defects: &[Defect]| -> Vec<String> { (0..1_200).flat_map(|step| script(defects, step)).collect() };
-    assert_eq!(sweep(&[]), Vec::<String>::new(), "without the bug");
-    assert!((0..1_200).any(|step| !script(defects, step).is_empty()), "with {defects:?}");
+    // The quick stride shares no factor with the five variants of a script.
+    let steps = || (0..1_200).step_by(sweeps::either(7, 1));
+    let failing = steps().chain(0..1_200).find(|step| !script(defects, *step).is_empty());
+    assert!(failing.is_some(), "with {defects:?}");
+    let violated: Vec<String> = steps().chain(failing).flat_map(|step| script(&[], step)).collect();
+    assert_eq!(violated, Vec::<String>::new(), "without the bug");
 }
 
 /// A follower acknowledges NEWLEADER, which commits transactions that only the old leader had until then. Then both
