@@ -56,6 +56,9 @@ const SPAN_ALIASES: &[(&str, &[&str])] = &[
     ("ms", &["msec"]),
     ("us", &["usec", "µs", "μs"]),
 ];
+/// Days are read but never written, because earlier releases could not read them.
+const DAYS: &[(&str, u64)] = &[("d", 86_400_000_000_000)];
+const DAY_ALIASES: &[(&str, &[&str])] = &[("d", &["day", "days"])];
 const SIZE_UNITS: &[(&str, u64)] = &[
     ("TB", 1_000_000_000_000),
     ("GB", 1_000_000_000),
@@ -101,7 +104,8 @@ pub fn parse_span(text: &str) -> Option<Span> {
     loop {
         let unit = rest.find(|c: char| c.is_alphabetic())?;
         let end = rest[unit..].find(|c: char| c.is_ascii_digit()).map_or(rest.len(), |length| unit + length);
-        let (value, unit) = with_unit(rest[..end].trim(), SPAN_UNITS, SPAN_ALIASES)?;
+        let part = rest[..end].trim();
+        let (value, unit) = with_unit(part, SPAN_UNITS, SPAN_ALIASES).or_else(|| with_unit(part, DAYS, DAY_ALIASES))?;
         if unit >= last {
             return None;
         }

@@ -79,8 +79,8 @@ pub(super) fn check(
 /// Returns whether `--fault` stops or restarts processes, and at most also kills others. Any other schedule is an
 /// experiment rather than maintenance.
 pub(super) fn is_planned_stop(flags: &RunFlags) -> bool {
-    let phrases = cut::phrases();
-    let mut kinds = phrases.iter().map(|phrase| phrase.split_whitespace().next().unwrap_or_default());
+    let kinds = Vec::from_iter(cut::phrases().iter().map(|phrase| faultline_scenario::yaml::phrase::kind_of(phrase)));
+    let mut kinds = kinds.iter().map(String::as_str);
     let is_planned = |kind: &str| matches!(kind, "stop" | "restart" | "rolling-restart");
     flags.cut.cut.is_none()
         && kinds.clone().any(is_planned)

@@ -17,6 +17,7 @@ pub mod name;
 pub mod node;
 pub mod phrase;
 mod root;
+mod spelling;
 mod start;
 mod topics;
 mod topology;

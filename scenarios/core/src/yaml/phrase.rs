@@ -2,10 +2,12 @@
 //!
 //! A phrase is translated to an entry of `schedule`, so the tables of faults and steps define what is valid.
 
+use faultline_types::id::Topic;
 use faultline_types::time::Span;
 
 use super::faults::{Entries, Targets};
 use super::node::{self, Key, Node, Position, Value};
+use super::spelling::{self, ISOLATE, SYNONYMS, canonical};
 use super::{base, read_tree};
 use crate::fault::{Hits, Kind, Length, Param};
 use crate::nearest::{after_hint, hint};
@@ -21,11 +23,6 @@ pub const FORM: &str = "KIND [TARGET...] [FIELD=VALUE...] [at SPAN] [for SPAN]";
 const DEFAULT_LENGTH: Span = Span::from_secs(60);
 /// Words that select a target together with the next word.
 const SELECTORS: [&str; 3] = ["host-of", "leader-of", "coordinator-of"];
-/// A `cut` between all targets and everything else.
-const ISOLATE: &str = "isolate";
-/// Further names that people use, each with its kind.
-const SYNONYMS: [(&str, &str); 4] =
-    [(ISOLATE, "cut"), ("crash", "host-crash"), ("lose", "host-crash"), ("reboot", "host-crash")];
 
 /// Adds the faults and steps of `phrases` to a scenario, and extends its fault phase to hold them. Steps replace the
 /// scenario's own.
@@ -56,6 +53,11 @@ pub fn add<'a>(scenario: &mut Scenario, phrases: &'a [String]) -> Result<(), (&'
         scenario.faults.push(planned);
     }
     Ok(())
+}
+
+/// Returns the name of a phrase's fault or step, however it is spelt.
+pub fn kind_of(phrase: &str) -> String {
+    spelling::with_kind(words(phrase)).first().map(|name| canonical(name).to_owned()).unwrap_or_default()
 }
 
 fn is_step(planned: &Planned) -> bool {
@@ -139,12 +141,17 @@ fn with_whole_names(words: Vec<String>) -> Vec<String> {
 
 /// Translates a phrase. A step without `at` follows the previous one, if there is one.
 fn translate(scenario: &Scenario, phrase: &str, follows_step: bool) -> Result<Node, String> {
-    let words = with_whole_names(words(phrase));
+    let names = Targets::new(scenario);
+    let is_name = |word: &str| is_place(scenario, word) || names.is_process(word);
+    let words = with_whole_names(spelling::with_targets(spelling::with_kind(words(phrase)), is_name));
     let Some((name, rest)) = words.split_first() else { return Err(format!("expected {FORM}")) };
-    let fault = Kind::named(SYNONYMS.iter().find(|(word, _)| word == name).map_or(name, |(_, kind)| kind));
+    let fault = Kind::named(canonical(name));
     let params = match (fault, StepKind::named(name)) {
         (Some(kind), _) => kind.params,
         (None, Some(kind)) => kind.params,
+        (None, None) if names.is_process(name) => {
+            return Err(format!("expected the fault first, as in `kill {name}` or `stop {name}`"));
+        }
         (None, None) => return Err(unknown_kind(name)),
     };
 
@@ -186,7 +193,8 @@ fn translate(scenario: &Scenario, phrase: &str, follows_step: bool) -> Result<No
             }
             set_first(params, &amounts, &mut entry)?;
             let joined = targets.join(",");
-            let targets = if name == ISOLATE && !targets.is_empty() { vec![joined.as_str()] } else { targets };
+            let targets =
+                if name == ISOLATE && !targets.is_empty() { joined.split(",from,").collect() } else { targets };
             set_targets(scenario, kind, &targets, &mut entry)?;
             if kind.word == "gc" && !(entry.has("pause") && entry.has("period")) {
                 return Err(
@@ -240,6 +248,21 @@ fn is_place(scenario: &Scenario, word: &str) -> bool {
     scenario.topology.host(word).is_some() || scenario.topology.site(word).is_some()
 }
 
+/// Returns the only server on a host, since users know a broker by its container or pod. Any other name stays.
+fn process_on(scenario: &Scenario, name: &str) -> String {
+    let deployment = scenario.deployment();
+    let (Some(host), false) = (scenario.topology.host(name), Targets::new(scenario).is_process(name)) else {
+        return name.to_owned();
+    };
+    // A fault of a combined node's broker hits its controller too.
+    let is_second_half = |id| deployment.combined().any(|(_, controller)| controller == id);
+    let servers = deployment.on_host(host).filter(|process| process.is_server() && !is_second_half(process.id));
+    match Vec::from_iter(servers)[..] {
+        [only] => only.name.clone(),
+        _ => name.to_owned(),
+    }
+}
+
 /// Puts the targets into the fields that their kind of fault has for them.
 fn set_targets(scenario: &Scenario, kind: &Kind, words: &[&str], entry: &mut Entry) -> Result<(), String> {
     let is_one_way = words.contains(&"to");
@@ -257,10 +280,19 @@ fn set_targets(scenario: &Scenario, kind: &Kind, words: &[&str], entry: &mut Ent
         (Hits::Host, []) if !entry.has("host") => example(site),
         (Hits::Route, []) if !entry.has("from") && !entry.has("between") => example(site),
         (_, []) => Ok(()),
-        (Hits::Process, [only]) if is_place(scenario, only) && !Targets::new(scenario).is_process(only) => {
+        (Hits::Process, ["leader"]) if !Targets::new(scenario).is_process("leader") => Err(format!(
+            "name the leader, as in `{0} leader-of {1}-0`, `{0} controller` or `{0} zk-leader`",
+            kind.word,
+            scenario.workload.topic_name(Topic(0))
+        )),
+        (Hits::Process, [only])
+            if is_place(scenario, only) && !Targets::new(scenario).is_process(&process_on(scenario, only)) =>
+        {
             Err(format!("`{}` takes a process; for a host or a site, use `host-crash {only}`", kind.word))
         }
-        (Hits::Process, _) => entry.set("process", list(names.map(scalar).collect())),
+        (Hits::Process, _) => {
+            entry.set("process", list(names.map(|name| scalar(&process_on(scenario, name))).collect()))
+        }
         (Hits::Host, _) => entry.set("host", list(names.map(place).collect())),
         (Hits::Servers, _) => entry.set("zookeeper", list(names.map(scalar).collect())),
         (Hits::Groups, _) => entry.set("groups", list(targets.iter().copied().map(places).collect())),
@@ -332,6 +364,34 @@ mod tests {
     }
 
     #[test]
+    fn a_phrase_may_be_typed_as_people_say_it() {
+        for (typed, plain) in [
+            ("Kill Broker3", "kill broker3"),
+            ("kill broker-3", "kill broker3"),
+            ("kill kafka2.lon permanently", "kill broker2 forever"),
+            ("stop the leader of topic-0-1", "stop leader-of topic-0-1"),
+            ("power loss broker3", "host-crash broker3"),
+            ("kill -9 broker3", "kill broker3"),
+            ("shutdown broker3", "stop broker3"),
+            ("stop 3 and 4", "stop broker3 broker4"),
+            ("freeze broker3 for 20 seconds", "pause broker3 for 20s"),
+            ("gc pause broker3 for 20s", "pause broker3 for 20s"),
+            ("kill the active controller", "kill controller"),
+            ("kill ZooKeeper leader", "kill zk-leader"),
+            ("kill broker3 after 30s", "kill broker3 at 30s"),
+            ("isolate broker3 from zookeeper", "cut broker3 zookeepers"),
+            ("latency 200 ms London frankfurt", "delay london frankfurt 200ms"),
+            ("packet loss 5% between london and frankfurt", "loss london frankfurt 5%"),
+            ("disk full broker3", "fill-disk broker3"),
+            ("clock jump broker1 8d", "clock-jump broker1 192h"),
+            ("rolling restart", "rolling-restart"),
+        ] {
+            assert_eq!(added(&[typed]).map(|it| it.faults), Ok(added(&[plain]).unwrap().faults), "{typed}");
+        }
+        assert_eq!(["Rolling restart", "shut down broker1"].map(kind_of), ["rolling-restart", "stop"]);
+    }
+
+    #[test]
     fn steps_follow_each_other_and_the_phase_holds_every_fault() {
         let scenario =
             added(&["rolling-restart at 30s", "elect-leaders preferred", "kill zk1 at 40s forever"]).unwrap();
@@ -351,6 +411,8 @@ mod tests {
             ("stop broker3 30s", "grace="),
             ("kill broker3 for 0s", "above 0"),
             ("kill broker3 every 30s", "repeat --fault"),
+            ("kill leader", "`kill leader-of topic-0-0`"),
+            ("broker3 down", "`kill broker3`"),
             ("kill london", "`host-crash london`"),
             ("gc broker3 for 20s", "use `pause`"),
             ("pause broker3 for", "needs a duration"),
