@@ -63,3 +63,27 @@ pub fn append(scenario: &mut Scenario, lines: impl IntoIterator<Item = String>) 
     let old = scenario.description.lines().map(str::to_owned);
     scenario.description = Vec::from_iter(old.chain(lines)).join("\n");
 }
+
+/// Quotes the lines of a user's description that would read as notes.
+pub fn escape(scenario: &mut Scenario) {
+    use Note::{Failure, Measured, Mismatch, NoEffect, OtherRoles, Skipped, Substitute, Unlikely};
+    let all = [Failure, Skipped, NoEffect, OtherRoles, Mismatch, Substitute, Measured, Unlikely];
+    let mut escaped = String::new();
+    for line in scenario.description.split_inclusive('\n') {
+        if all.iter().any(|note| note.text(line).is_some()) {
+            escaped.push_str("> ");
+        }
+        escaped.push_str(line);
+    }
+    scenario.description = escaped;
+}
+
+#[test]
+fn a_description_is_never_read_as_a_note() {
+    let mut scenario = Scenario::library("three-zones").unwrap();
+    "no effect: clients should not notice\nrecorded failure: INC-4711".clone_into(&mut scenario.description);
+    escape(&mut scenario);
+    append(&mut scenario, [Note::NoEffect.line("f0")]);
+    assert_eq!(Vec::from_iter(Note::NoEffect.lines(&scenario)), ["no effect: f0"]);
+    assert_eq!(Note::Failure.lines(&scenario).count(), 0);
+}

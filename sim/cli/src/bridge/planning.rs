@@ -77,6 +77,7 @@ impl PlanArgs {
         crate::guests::refuse(&scenario, "bridge", "they exist only in the simulation")?;
         refuse_operations(&scenario, &schedule, &inventory, self.allow_cluster_changes)
             .map_err(|why| Failure::Input(format!("{}: {why}", self.what)))?;
+        notes::escape(&mut scenario);
         let may_move = recorded.is_some() || scenario.faults.is_empty();
         let seeds = recorded.as_ref().map(|(seeds, _)| *seeds).or(scenario.chaos.is_some().then_some(seed.into()));
         let recording = seeds.map(|seeds| Recording {
