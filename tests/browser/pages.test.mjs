@@ -177,9 +177,13 @@ test("the topology shows who is cut from whom at the cursor", async () => {
   await page.close();
 });
 
-test("a page opens on the first step, and each step moves the cursor and marks its processes", async () => {
+test("a page opens on the harm and its fix, and each step moves the cursor and marks its processes", async () => {
   const { page, errors } = await open("loss.html", { viewport: { width: 1280, height: 720 } });
   const { header: { scenes: [{ steps }] }, lanes } = await dataOf(page);
+  await frames(page, 2);
+  assert.match(await page.locator(".replicas .safety").textContent(), /\d+ records lost/);
+  assert.ok(await page.locator("#verdict .fix").isVisible());
+  await page.getByRole("button", { name: "Step 1" }).click();
   const safety = [];
   for (const [index, { at, text, lanes: marked }] of steps.entries()) {
     if (index > 0) await page.getByRole("button", { name: "Next step" }).click();

@@ -7,6 +7,7 @@ use faultline_invariants::{InvariantReport, Violation};
 use faultline_scenario::census::Census;
 use faultline_types::id::{FaultId, Topic};
 
+use crate::impact::parts::CauseParts;
 use crate::impact::{Cause, Relief};
 use crate::timeline::builder::Line;
 
@@ -108,75 +109,27 @@ pub fn includes(cause: &Cause, other: &Cause) -> bool {
     cause.text.ends_with(&other.text)
 }
 
-/// Joins the texts of causes. Each ends with its faults, which are often the same, so only the last such sentence
-/// stays.
-pub fn joined<'a>(causes: impl IntoIterator<Item = &'a Cause>) -> String {
-    let mut sentences: Vec<&str> = Vec::new();
-    for sentence in causes.into_iter().flat_map(|cause| cause.text.split_inclusive(". ")).map(str::trim_end) {
-        sentences.retain(|earlier| *earlier != sentence);
-        sentences.push(sentence);
-    }
-    sentences.join(" ")
-}
-
-/// The parts of a cause's text.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CauseParts<'a> {
-    /// The sentence that leads from a client to what it waited for; empty if there is none.
-    pub path: &'a str,
-    /// The sentences on the condition at the end of the path.
-    pub condition: String,
-    /// The faults behind that condition.
-    pub faults: Vec<FaultId>,
-    /// The faults behind other parts of the same stall.
-    pub other_faults: Vec<FaultId>,
-}
-
-/// Splits the text of a cause.
-pub fn parts(text: &str) -> CauseParts<'_> {
-    let mut parts = CauseParts::default();
-    let mut condition = Vec::new();
-    let mut rest = text;
-    while !rest.is_empty() {
-        let blames = ["The fault was f", "The faults were f", "Part of the stall was due to f"];
-        let is_blame = blames.iter().any(|start| rest.starts_with(start));
-        // A fault's description is quoted, and may have full stops of its own.
-        let is_end = |at: &usize| !is_blame || rest[..*at].matches('"').count().is_multiple_of(2);
-        let end = rest.match_indices(". ").map(|(at, _)| at).find(is_end).map_or(rest.len(), |at| at + 1);
-        let sentence = &rest[..end];
-        let is_path = ["Writes of ", "Reads of ", "Commits of ", "Group requests of "];
-        if is_blame {
-            let before_quotes = sentence.split('"').step_by(2).filter_map(|piece| piece.split_whitespace().last());
-            let faults = if sentence.starts_with("Part") { &mut parts.other_faults } else { &mut parts.faults };
-            faults.extend(before_quotes.filter_map(|id| id.strip_prefix('f')?.parse().ok()).map(FaultId));
-        } else if rest.len() == text.len() && is_path.iter().any(|start| sentence.starts_with(start)) {
-            parts.path = sentence;
-        } else {
-            condition.push(sentence);
+/// Splits the faults from the text of a cause that exists only in a released type, such as a session's findings.
+pub(crate) fn parts(text: &str) -> CauseParts {
+    let start = [" The fault was f", " The faults were f"].iter().find_map(|words| text.find(words));
+    let (condition, blame) = text.split_at(start.unwrap_or(text.len()));
+    let mut parts = CauseParts::from(condition.to_owned());
+    // Each description is quoted, and follows its id.
+    let mut pieces = blame.split('"');
+    while let Some(unquoted) = pieces.next() {
+        let description = pieces.next().unwrap_or_default();
+        for id in unquoted.split(|c: char| !c.is_alphanumeric()).filter_map(|word| word.strip_prefix('f')?.parse().ok())
+        {
+            parts.faults.insert(FaultId(id), description.into());
         }
-        rest = rest[end..].trim_start();
     }
-    CauseParts { condition: condition.join(" "), ..parts }
-}
-
-/// Returns a path without its client, and with only its last hop: `Writes waited for follower broker2.` The partition
-/// stays if it `keeps_partition`.
-pub fn shortened(path: &str, keeps_partition: bool) -> String {
-    let Some((requests, rest)) = path.split_once(" of ") else { return path.to_owned() };
-    let Some(wait) = rest.find(" waited for ").or_else(|| rest.find(" stalled.")) else { return path.to_owned() };
-    let partition = [" to ", " from "].iter().filter_map(|word| rest[..wait].find(word)).min();
-    let partition = partition.filter(|_| keeps_partition).map_or("", |at| &rest[at..wait]);
-    format!("{requests}{partition}{}", &rest[rest.rfind(" waited for ").unwrap_or(wait)..])
+    parts
 }
 
 #[test]
-fn a_cause_splits_into_its_path_its_condition_and_its_faults() {
-    let text = "Writes of p1 to a-0 waited for leader b2, which waited for leader b1. b1 was paused. It stayed so. The faults were f2 \"x. f7\", \
-                f10 \"y\" and 1 other. Part of the stall was due to f0 \"z\".";
-    let CauseParts { path, condition, faults, other_faults } = parts(text);
-    assert_eq!(shortened(path, false), "Writes waited for leader b1.");
-    assert_eq!(shortened(path, true), "Writes to a-0 waited for leader b1.");
-    assert_eq!(condition, "b1 was paused. It stayed so.");
-    assert_eq!((faults, other_faults), (vec![FaultId(2), FaultId(10)], vec![FaultId(0)]));
-    assert_eq!(parts("Cause unknown."), CauseParts { condition: "Cause unknown.".to_owned(), ..CauseParts::default() });
+fn a_released_cause_splits_into_its_condition_and_its_faults() {
+    let split = parts("b1 was paused. It stayed so. The faults were f2 \"x. f7\", f10 \"y\" and 1 other (f11).");
+    assert_eq!(split.condition, "b1 was paused. It stayed so.");
+    assert_eq!(Vec::from_iter(split.blamed()), [2, 10, 11].map(FaultId));
+    assert_eq!(parts("Cause unknown."), "Cause unknown.".to_owned().into());
 }

@@ -75,6 +75,11 @@ impl CutArgs {
             return Ok(scenario);
         }
         remarks.extend(scenario.drop_schedule_expectations());
+        // An import expects the cluster to end as it began. The user has not asked for that, and the invariants know
+        // what a permanent fault or a step leaves possible.
+        if command_line::is_given("cluster") && scenario.expect.at_end == scenario.expect.steady_state {
+            scenario.expect.at_end.clear();
+        }
         let mut changed = match &self.cut {
             Some(text) => self.only_cut(&scenario, text)?,
             None => scenario.only_all(Vec::new(), Span::ZERO),

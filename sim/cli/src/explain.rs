@@ -6,7 +6,7 @@ use std::io::Write;
 use std::ops::ControlFlow;
 
 use clap::Args;
-use faultline_analysis::impact::{Symptom, TransactionTrace};
+use faultline_analysis::impact::{Impact, Symptom, TransactionTrace};
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::{Event, ProcessChange};
 use faultline_analysis::timeline::names::Names;
@@ -22,7 +22,7 @@ use faultline_report::report::outcome::{Reporter, RunReport};
 use faultline_report::report::split_brain::SplitBrains;
 use faultline_report::report::summary::Summary;
 use faultline_report::report::text::{self, moment};
-use faultline_report::report::{failure, transactions, verdict};
+use faultline_report::report::{transactions, verdict};
 use faultline_report::rerun::Budget;
 use faultline_report::result::RunResult;
 use faultline_report::story::{History, Outline};
@@ -124,14 +124,15 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
     write!(out, "{head}")?;
     out.flush()?;
-    let symptom = violation.and_then(|violation| failure::symptom(&violation.law, &plan.scenario, &result));
-    let is_split_brain = symptom == Some(Symptom::SplitBrain);
+    let symptom = Summary::new(&plan, &finished, &timeline).symptom(&result);
+    let is_split_brain = violation.is_some() && symptom == Some(Symptom::SplitBrain);
     // Explaining a stall that merely accompanies a violation would distract from the violation.
     let affected = Affected::worst(&result.impact, &plan.scenario.deployment()).filter(|_| !is_split_brain);
     let is_violated = invariant.is_some() || violation.is_some_and(|it| it.law.starts_with(INVARIANT_PREFIX));
     let of_transactions = &result.impact.transactions;
     let trace = of_transactions.trace.clone().filter(|_| !is_violated || of_transactions.explanation.is_some());
-    let followed = affected.filter(|record| !is_violated && trace.is_none() || record.fate() != "stalled");
+    let followed = record_to_follow(symptom, &result, &plan.scenario.deployment())
+        .filter(|record| !is_violated && trace.is_none() || record.fate() != "stalled");
     let deployment = plan.scenario.deployment();
     let (stories, tracer) =
         second_pass(&plan, &deployment, &Outline::new(&plan, &finished, &result, &timeline), followed);
@@ -164,6 +165,19 @@ pub(super) fn explain(args: &ExplainArgs, gates: &Gates) -> Result<Exit, Failure
     }
     write!(out, "\nWhat next\n{}", text::next_step("HTML report", &page))?;
     Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
+}
+
+/// Returns a record that shows the symptom of the headline.
+fn record_to_follow(symptom: Option<Symptom>, result: &RunResult, deployment: &Deployment) -> Option<Affected> {
+    let mut impact = result.impact.clone();
+    match symptom {
+        Some(Symptom::SplitBrain | Symptom::ConsumerDelay) => return None,
+        Some(Symptom::WriteOutage) => (impact.losses, impact.skips) = Default::default(),
+        Some(Symptom::SkippedRecords) => impact.losses.clear(),
+        Some(Symptom::LostRecords) => impact.write_stalls.clear(),
+        _ => {}
+    }
+    Affected::worst(&impact, deployment)
 }
 
 /// Repeats the run once for all that only its result could select: the steps that the HTML report shows, and the path of
@@ -274,7 +288,11 @@ fn persists(
     let (_, mut other) = RunResult::of_run(Run::new(plan.scenario.clone(), plan.seeds, schedule));
     if missed.is_any() {
         other.enforce(missed);
-        return !other.missed_gates().is_empty();
+        // A far shorter outage may miss the limit too, but is not the one that the cause describes.
+        let is_alike = |outage: fn(&Impact) -> Span| outage(&other.impact) * 2 >= outage(&result.impact);
+        return !other.missed_gates().is_empty()
+            && (missed.limits.max_outage.is_none() || is_alike(Impact::write_outage))
+            && (missed.max_read_outage.is_none() || is_alike(Impact::read_outage));
     }
     other.findings().iter().any(|effect| effect.kind == result.findings()[0].kind && effect.status == result.status())
 }

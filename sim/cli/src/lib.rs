@@ -39,6 +39,7 @@ mod logging;
 mod maintenance;
 mod merge;
 pub mod odds;
+mod other_seeds;
 pub mod outcomes;
 mod output;
 mod paint;

@@ -23,6 +23,7 @@ use faultline_types::time::Instant;
 use serde_json::json;
 
 use super::args::{Format, RunFlags};
+use super::other_seeds::OtherSeeds;
 use super::plan::Plan;
 use super::progress_line::ProgressLine;
 use super::repeat::RepeatCommand;
@@ -85,6 +86,11 @@ pub(super) fn print_text(
         let mut refusal = String::new();
         verdict::rows(&mut refusal, "Bugs", allowance.as_ref().and_then(Allowance::refusal).map(str::to_owned));
         write!(out, "{refusal}")?;
+        out.flush()?;
+        let mut disagreement = String::new();
+        let others = OtherSeeds::run(plan, &finished, &report.result, flags, budget);
+        verdict::rows(&mut disagreement, "Seeds", others.and_then(|others| others.text()));
+        write!(out, "{disagreement}")?;
         if verbose && !quiet {
             // The details list the steps, with their results.
             let mut faults = plan.schedule.clone();
@@ -154,6 +160,9 @@ pub(super) fn print_json(
         write_now(&mut lines, &[line]);
     }
     write_now(&mut lines, &complete(plan, &finished, result, budget).json());
+    if let Some(others) = OtherSeeds::run(plan, &finished, result, flags, budget) {
+        write_now(&mut lines, &[json!(others)]);
+    }
     write_report(&mut lines, &finished, &report, file.as_deref(), exit as u8);
     lines.finish()?;
     Ok(Some(Ended { exit, result: report.result, finished }))

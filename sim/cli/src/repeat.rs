@@ -44,12 +44,18 @@ impl RepeatCommand {
 
     /// Returns `sim report` for the same run.
     pub(super) fn page(&self) -> Self {
-        self.as_command("report")
+        self.under_same_gates("report")
     }
 
     /// Returns `sim explain` for the same run.
     pub(super) fn explain(&self) -> Self {
-        self.as_command("explain").without("--keep-going")
+        self.under_same_gates("explain").without("--keep-going")
+    }
+
+    /// Returns a subcommand that examines the run. It takes every gate but the old flag for known bugs.
+    fn under_same_gates(&self, name: &str) -> Self {
+        let words = self.0.iter().skip(1).filter(|word| !word.starts_with("--allow-known-bugs"));
+        Self([name.to_owned()].into_iter().chain(words.cloned()).collect())
     }
 
     /// Removes a flag that takes no value.

@@ -1,5 +1,6 @@
 //! Lets the faults begin only once the cluster has formed. Otherwise a run would measure the cluster's first start.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use faultline_analysis::timeline::about;
@@ -15,6 +16,9 @@ const USUAL_WARM_UP: Span = Span::from_secs(30);
 const CLIENTS: Span = Span::from_secs(5);
 /// Time after which a cluster is taken never to form.
 const PATIENCE: Span = Span::from_secs(600);
+
+/// Number of topics from which their creation is timed too. They are created one after the other.
+const MANY_TOPICS: u16 = 64;
 
 /// Extends the warm-up of a scenario whose servers need longer to form a cluster.
 ///
@@ -43,11 +47,42 @@ pub fn extend_warm_up(scenario: &mut Scenario) -> Result<(), String> {
         let waited = about(light.phases.warm_up);
         format!("the cluster did not become steady within {waited}, even without a fault, so no run was made: {why}")
     })?;
+    let took = took.max(time_to_create_topics(scenario).unwrap_or_default());
     // Elections take a random time, so other seeds may need longer.
     if took + CLIENTS + lead_in > scenario.phases.warm_up {
         scenario.phases.warm_up = took * 2 + USUAL_WARM_UP + lead_in;
     }
     Ok(())
+}
+
+/// Returns the time until every partition has a leader; `None` if there are few topics, or if a run must report that
+/// some never get one.
+fn time_to_create_topics(scenario: &Scenario) -> Option<Span> {
+    if scenario.workload.topics < MANY_TOPICS || scenario.workload.auto_create_topics {
+        return None;
+    }
+    let mut idle = scenario.in_each_cluster(|one| {
+        start::clear(one);
+        one.workload.records_per_second = 1;
+    });
+    idle.phases.warm_up = PATIENCE;
+
+    let mut leaderless = BTreeSet::from_iter(idle.workload.all_partitions());
+    let mut run = Run::new(idle, 0, &Schedule::default()).without_invariants();
+    let mut waited = Span::ZERO;
+    while !leaderless.is_empty() {
+        waited += Span::from_secs(1);
+        if waited >= PATIENCE {
+            return None;
+        }
+        let mut observe = |seen: &Observed| {
+            if let Observation::LeaderBegin { partition, .. } = &seen.what {
+                leaderless.remove(partition);
+            }
+        };
+        run.advance_to(Instant::ZERO + waited, &mut observe, &mut |_| ControlFlow::Continue(()));
+    }
+    Some(waited)
 }
 
 fn time_to_form(scenario: &Scenario) -> Result<Span, String> {

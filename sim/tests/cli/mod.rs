@@ -24,6 +24,7 @@ mod outputs;
 mod own_cluster;
 mod pages;
 mod project;
+mod questions;
 mod read_outages;
 mod recomputed_summary;
 mod releases;

@@ -50,7 +50,7 @@ impl Migration {
         let since = quorum.dual_write.behind_since().filter(|since| views.at - *since > WRITE_LIMIT || !is_stored);
         since.into_iter().for_each(|since| {
             unmet.add(since, Subject::Quorum, || {
-                format!("dual write to ZooKeeper has stopped: {}", quorum.driver(views))
+                format!("dual write to ZooKeeper has stopped or fallen behind: {}", quorum.driver(views))
             });
         });
     }

@@ -9,10 +9,11 @@ use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::Reason;
 use super::libraries;
 use super::obstacle::Obstacle;
+use super::parts::TypedCause;
 use super::state::State;
 use super::{BlockedProducer, STALL};
 
@@ -74,14 +75,14 @@ impl Blocked {
     }
 
     /// Returns the producers that were blocked for a total of at least [`STALL`], and the causes.
-    pub(super) fn finish(mut self, now: Instant, state: &State) -> (Vec<BlockedProducer>, Vec<Cause>) {
+    pub(super) fn finish(mut self, now: Instant, state: &State) -> (Vec<BlockedProducer>, Vec<TypedCause>) {
         self.close_all(now, state);
         let all: Vec<_> = self.totals.into_values().filter(|sum| sum.total >= STALL).collect();
         let worst = |for_memory| all.iter().filter(|sum| sum.for_memory == for_memory).max_by_key(|sum| sum.total);
         let cause = |worst: &BlockedProducer| match self.without_topic.get(&worst.producer) {
             Some(obstacle) if !worst.for_memory => {
                 let cause = Reason::Operation(obstacle.clone()).cause(Symptom::WriteOutage, worst.from, state);
-                Some(Cause { duration: worst.total, ..cause })
+                Some(TypedCause { duration: worst.total, ..cause })
             }
             _ => cause(worst, self.rebootstrapped.contains(&worst.producer), state),
         };
@@ -98,7 +99,7 @@ fn producer_of(process: ProcessId, state: &State) -> Option<(u32, &ProducerConfi
     }
 }
 
-fn cause(blocked: &BlockedProducer, rebootstrapped: bool, state: &State) -> Option<Cause> {
+fn cause(blocked: &BlockedProducer, rebootstrapped: bool, state: &State) -> Option<TypedCause> {
     let name = state.name(blocked.producer);
     let (_, config) = producer_of(blocked.producer, state)?;
     let limit = match ClientProfile::max_block(config) {
@@ -115,5 +116,5 @@ fn cause(blocked: &BlockedProducer, rebootstrapped: bool, state: &State) -> Opti
         (CauseId::NoMetadata, "had no metadata for its topic yet".to_owned())
     };
     let text = format!("{name} {why}, so each send() blocked{limit}.");
-    Some(Cause { duration: blocked.total, ..Cause::new(id, Symptom::WriteOutage, blocked.from, text) })
+    Some(TypedCause { duration: blocked.total, ..TypedCause::new(id, Symptom::WriteOutage, blocked.from, text) })
 }

@@ -11,6 +11,7 @@ use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
 use super::consumption::Consumption;
+use super::open::{OpenOutages, WorkloadEnd};
 use super::slow::SlowWrites;
 use super::{Impact, Recorder};
 use crate::verdict::checker::CheckResults;
@@ -57,6 +58,7 @@ impl FigureChecker {
             return;
         }
         let [_, one, several] = results.controllers;
+        let workload_end = WorkloadEnd::of(&self.recorder);
         let measured = Measured {
             consumption: Consumption::of(&self.recorder, now),
             slow: SlowWrites::longest(&self.recorder),
@@ -65,7 +67,8 @@ impl FigureChecker {
             has_controllers: one + several > Span::ZERO
                 && self.visibility.intersects(Visibility::BROKERS | Visibility::METADATA_LOG),
         };
-        results.expectations.extend(self.bounds.iter().map(|bound| result(bound, measured.value(bound.figure))));
+        let open = OpenOutages::of(&measured.impact, workload_end, now, results.recovery.is_some());
+        results.expectations.extend(self.bounds.iter().map(|bound| result(bound, measured.value(bound.figure), open)));
     }
 }
 
@@ -113,15 +116,23 @@ impl Measured {
     }
 }
 
-fn result(bound: &FigureBound, value: Option<u64>) -> Met {
+fn result(bound: &FigureBound, value: Option<u64>, open: OpenOutages) -> Met {
+    // A longer run would have a worse figure. Sends fail once their timeouts have passed.
+    let would_miss = match bound.figure {
+        Figure::WriteOutage | Figure::FailedSends => open.writes && bound.bound.max < u64::MAX,
+        Figure::ReadOutage | Figure::ConsumerDelay => open.reads && bound.bound.max < u64::MAX,
+        Figure::Availability => open.writes && bound.bound.min > 0,
+        _ => false,
+    };
+    let remark = if would_miss { " in an outage that never ended" } else { "" };
     let expected = bound.text();
     let what = match value {
-        Some(value) => format!("{expected}; measured {}", shown(value, bound.figure.unit())),
+        Some(value) => format!("{expected}; measured {}{remark}", shown(value, bound.figure.unit())),
         None => format!("{expected}; unknown: nothing was measured"),
     };
     Met {
         name: bound.id(),
-        met: value.is_some_and(|value| bound.bound.holds(value)),
+        met: !would_miss && value.is_some_and(|value| bound.bound.holds(value)),
         what,
         expected,
         known: value.is_some(),

@@ -7,8 +7,10 @@ use faultline_types::observation::{GroupState, Observation, Observed, QuorumRole
 use faultline_types::time::{Instant, Span};
 
 use super::MetadataStall;
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::Diagnosis;
+use super::faults::PAUSES;
+use super::parts::TypedCause;
 use super::stall::{self, Samples};
 use super::state::State;
 use super::wording::{absent, quorum_name};
@@ -36,7 +38,7 @@ pub(super) struct Control {
     stalls: Vec<(MetadataStall, Samples)>,
     groups: ChunkedMap<(Group, ProcessId), GroupState>,
     failed_rebalances: u64,
-    causes: Vec<Cause>,
+    causes: Vec<TypedCause>,
 }
 
 #[derive(Clone, Debug)]
@@ -51,7 +53,7 @@ pub(super) struct Coordination {
     pub(super) failed_elections: u64,
     pub(super) failed_rebalances: u64,
     pub(super) stalls: Vec<MetadataStall>,
-    pub(super) causes: Vec<Cause>,
+    pub(super) causes: Vec<TypedCause>,
 }
 
 impl Control {
@@ -156,16 +158,25 @@ impl Control {
     }
 
     /// Keeps the first cause of each kind after the warm-up.
-    fn name_once(&mut self, state: &State, cause: impl FnOnce() -> Cause) {
+    fn name_once(&mut self, state: &State, cause: impl FnOnce() -> TypedCause) {
         let cause = cause();
         if state.now >= state.start && !self.causes.iter().any(|known| known.id == cause.id) {
             self.causes.push(cause);
         }
     }
 
-    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, now: Instant) {
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, state: &State) {
+        // A later fault may keep a stale controller from resigning, or leave another one behind.
+        if let [stale, _, ..] = self.active[..]
+            && let Some(cause) = self.causes.iter_mut().find(|cause| cause.explains == Symptom::SplitBrain)
+            && !diagnosis.has_session(stale)
+        {
+            let pause = state.faults.acting(PAUSES, stale, state.host(stale), state.now);
+            let cuts = state.voters.iter().filter_map(|voter| state.cut(stale, *voter));
+            cause.parts.faults.extend(state.faults.described(&mut cuts.chain(pause)));
+        }
         if let Some(open) = &mut self.open {
-            open.samples.add([diagnosis.metadata(open.from)], now);
+            open.samples.add([diagnosis.metadata(open.from)], state.now);
         }
     }
 
@@ -187,18 +198,18 @@ impl Control {
 }
 
 /// Describes a second ZooKeeper ensemble as the cause of a symptom.
-pub(super) fn second_ensemble(rivalry: &Rivalry, explains: Symptom, state: &State) -> Cause {
+pub(super) fn second_ensemble(rivalry: &Rivalry, explains: Symptom, state: &State) -> TypedCause {
     let servers: Vec<&str> = rivalry.servers.iter().map(|server| state.name(*server)).collect();
     let text = format!(
         "{} ran as a second ZooKeeper ensemble while the other servers had a quorum too. Each ensemble elects its own \
          controller and leaders, and no epoch fences one from the other.",
         servers.join(" and ")
     );
-    Cause::new(CauseId::StaleController, explains, rivalry.at, state.faults.blame(text, [rivalry.fault]))
+    TypedCause::new(CauseId::StaleController, explains, rivalry.at, state.faults.blame(text, [rivalry.fault]))
         .with_fix("Force a quorum only after the other ZooKeeper servers have been shut down.")
 }
 
-fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> Cause {
+fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> TypedCause {
     if let Some(rivalry) = state.ensembles.rivalry() {
         return second_ensemble(rivalry, Symptom::SplitBrain, state);
     }
@@ -210,7 +221,10 @@ fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> Cause {
         };
         let text =
             format!("{} {why}, and still acted as controller when {} took over.", state.name(stale), state.name(new));
-        return Cause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text);
+        return TypedCause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text);
+    }
+    if let Some(cause) = after_deletion(stale, new, state) {
+        return cause;
     }
     let has_quorum = match state.is_kraft() {
         true => state.votes(stale) >= state.majority(),
@@ -229,11 +243,37 @@ fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> Cause {
     let (stale, new, why) = (state.name(stale), state.name(new), absent(state.absent.get(&stale), &otherwise));
     let text = format!("{stale} {why}, and still acted as controller when {new} was elected.");
     let text = state.faults.blame(text, faults);
-    Cause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text)
+    TypedCause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text)
 }
 
-fn failed_rebalance(group: &Group, partition: TopicPartition, in_sync: usize, state: &State) -> Cause {
-    let cause = |id, text| Cause::new(id, Symptom::FailedRebalances, state.now, text);
+/// Explains a split brain whose election an operator has forced, so that no session had to expire.
+fn after_deletion(stale: ProcessId, new: ProcessId, state: &State) -> Option<TypedCause> {
+    let (id, deletion) = state.faults.of_kinds(&["delete-controller"]).max_by_key(|(_, fault)| fault.began)?;
+    let elections = state.controller_elections.iter().filter(|at| **at >= deletion.began).count();
+    if state.is_kraft() || elections > 1 || state.now - deletion.began > state.session_timeout() {
+        return None;
+    }
+
+    // These faults kept the watch from firing.
+    let mut faults = Vec::from_iter(Diagnosis::new(state).absence(stale).into_iter().flat_map(|it| it.chain().faults));
+    for voter in &state.voters {
+        faults.extend(state.faults.between(state.host(stale), state.host(*voter), deletion.began));
+    }
+    if faults.is_empty() {
+        faults.extend(Diagnosis::new(state).quorum_faults(stale));
+    }
+    faults.push(id);
+
+    let why = absent(state.absent.get(&stale), "had not yet learned of that");
+    let (stale, new) = (state.name(stale), state.name(new));
+    let text = format!(
+        "An operator deleted /controller. {stale} {why}, and still acted as controller when {new} was elected."
+    );
+    Some(TypedCause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, state.faults.blame(text, faults)))
+}
+
+fn failed_rebalance(group: &Group, partition: TopicPartition, in_sync: usize, state: &State) -> TypedCause {
+    let cause = |id, text| TypedCause::new(id, Symptom::FailedRebalances, state.now, text);
     let min_isr = state.min_isr(partition).value;
     if in_sync >= min_isr {
         let text = format!("A rebalance of group {group} started over before its members had their assignments.");

@@ -6,7 +6,8 @@ use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, FaultId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::config::OffsetReset;
 
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
+use super::parts::TypedCause;
 use super::state::State;
 use super::{Impact, RecordLoss};
 use crate::timeline::many;
@@ -15,17 +16,28 @@ use crate::verdict::losses::{Acknowledged, Losses};
 
 /// Adds these losses and their causes. `clusters` has the state and the logs of each cluster, by id, and `stalled_by` the
 /// faults behind the longest stall of each mirror.
-pub(super) fn add(clusters: &[(&State, &Losses)], stalled_by: &[ChunkedSet<FaultId>], impact: &mut Impact) {
+pub(super) fn add(
+    clusters: &[(&State, &Losses)],
+    stalled_by: &[ChunkedSet<FaultId>],
+    impact: &mut Impact,
+    causes: &mut Vec<TypedCause>,
+) {
     for (id, (state, logs)) in (0..).map(ClusterId).zip(clusters) {
-        of_transactions(id, state, logs, impact);
+        of_transactions(id, state, logs, impact, causes);
     }
     for (mirror, faults) in clusters[0].0.scenario.mirrors.iter().zip(stalled_by) {
-        of_mirror(mirror, faults, clusters, impact);
+        of_mirror(mirror, faults, clusters, impact, causes);
     }
 }
 
 /// The summary already counts these records.
-fn of_transactions(cluster: ClusterId, state: &State, logs: &Losses, impact: &mut Impact) {
+fn of_transactions(
+    cluster: ClusterId,
+    state: &State,
+    logs: &Losses,
+    impact: &mut Impact,
+    causes: &mut Vec<TypedCause>,
+) {
     let mut kinds: ChunkedMap<_, (Acknowledged, u64)> = ChunkedMap::new();
     for (partition, record, how) in logs.dropped() {
         kinds.entry((partition, how)).or_insert((record, 0)).1 += 1;
@@ -44,12 +56,19 @@ fn of_transactions(cluster: ClusterId, state: &State, logs: &Losses, impact: &mu
             RecordLoss { cluster, partition, records, causes: vec![CauseId::BrokenTransaction], first },
             text,
             impact,
+            causes,
         );
     }
 }
 
 /// A mirror has lost the records that its target lacks although it has later ones.
-fn of_mirror(mirror: &Mirror, faults: &ChunkedSet<FaultId>, clusters: &[(&State, &Losses)], impact: &mut Impact) {
+fn of_mirror(
+    mirror: &Mirror,
+    faults: &ChunkedSet<FaultId>,
+    clusters: &[(&State, &Losses)],
+    impact: &mut Impact,
+    causes: &mut Vec<TypedCause>,
+) {
     let scenario = &clusters[0].0.scenario;
     let [(state, source), (_, target)] = [mirror.from, mirror.to].map(|id| clusters[usize::from(id.0)]);
     let (partitions, copies) = scenario.mirrored(mirror);
@@ -89,9 +108,9 @@ fn of_mirror(mirror: &Mirror, faults: &ChunkedSet<FaultId>, clusters: &[(&State,
         }
         let (cluster, text) = match cause {
             CauseId::Retention => (mirror.from, state.faults.blame(text, faults.iter().copied())),
-            _ => (mirror.to, text),
+            _ => (mirror.to, text.into()),
         };
-        impact.causes.push(Cause { cluster, ..Cause::new(cause, Symptom::LostRecords, first.at, text) });
+        causes.push(TypedCause { cluster, ..TypedCause::new(cause, Symptom::LostRecords, first.at, text) });
         impact.losses.push(RecordLoss { cluster: mirror.to, partition: copy, records, causes: vec![cause], first });
     }
 }
@@ -108,8 +127,8 @@ fn log(logs: &Losses, partition: TopicPartition) -> impl Iterator<Item = ValueId
     (0..).map_while(move |offset| logs.value_at(partition, offset))
 }
 
-fn report(loss: RecordLoss, text: String, impact: &mut Impact) {
-    let cause = Cause::new(loss.causes[0], Symptom::LostRecords, loss.first.at, text);
-    impact.causes.push(Cause { cluster: loss.cluster, ..cause });
+fn report(loss: RecordLoss, text: String, impact: &mut Impact, causes: &mut Vec<TypedCause>) {
+    let cause = TypedCause::new(loss.causes[0], Symptom::LostRecords, loss.first.at, text);
+    causes.push(TypedCause { cluster: loss.cluster, ..cause });
     impact.losses.push(loss);
 }

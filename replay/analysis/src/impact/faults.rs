@@ -1,6 +1,5 @@
 //! The faults of a run so far, and the processes that each of them stopped.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use faultline_scenario::deployment::Deployment;
@@ -9,13 +8,13 @@ use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::observation::{DownCause, FaultScope};
 use faultline_types::process::TERMINATED;
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 use faultline_types::waits::Facts;
 
+use super::parts::{Blamed, CauseParts};
 use super::stall::SAMPLE;
 use super::state::Absence;
 use crate::timeline::faults::ActiveFaults;
-use crate::timeline::many;
 
 /// Kinds of fault that make a disk return errors.
 pub(super) const DISK_ERRORS: &[&str] = &["fail-disk", "fill-disk"];
@@ -23,8 +22,8 @@ pub(super) const DISK_ERRORS: &[&str] = &["fail-disk", "fill-disk"];
 pub(super) const PAUSES: &[&str] = &["pause", "gc"];
 /// Kinds of fault that set a clock.
 pub(super) const CLOCKS: &[&str] = &["clock-jump", "clock-strobe"];
-/// Maximum number of faults that a cause describes; the rest are counted.
-const MAX_NAMED: usize = 3;
+/// Time that a controlled shutdown takes if the broker can reach its controller: one heartbeat, and a commit.
+const CONTROLLED_SHUTDOWN: Span = Span::from_secs(3);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Faults {
@@ -119,6 +118,12 @@ impl Faults {
         self.all.iter().filter(acts).max_by_key(|(_, fault)| fault.began).map(|(id, _)| *id)
     }
 
+    /// Returns whether a process has just received SIGTERM, and so gives up its partitions without any timeout.
+    pub(super) fn is_shutting_down(&self, process: ProcessId, now: Instant) -> bool {
+        self.of_kinds(&["stop", "restart"])
+            .any(|(_, fault)| now - fault.began <= CONTROLLED_SHUTDOWN && fault.scope.processes.contains(&process))
+    }
+
     /// Iterates over the active faults that have set the clock of one of these hosts.
     pub(super) fn of_clocks(&self, hosts: [HostId; 2]) -> impl Iterator<Item = FaultId> {
         self.active.values().copied().filter(move |id| {
@@ -198,28 +203,18 @@ impl Faults {
         self.stops.get(&process)?.fault
     }
 
-    /// Appends [`Self::sentence`] to a text.
-    pub(super) fn blame(&self, text: String, faults: impl IntoIterator<Item = FaultId>) -> String {
-        match self.sentence(&faults.into_iter().collect()) {
-            Some(sentence) => format!("{text} {sentence}"),
-            None => text,
-        }
+    /// Returns a condition together with the faults behind it.
+    pub(super) fn blame(&self, condition: String, faults: impl IntoIterator<Item = FaultId>) -> CauseParts {
+        CauseParts { faults: self.described(&mut faults.into_iter()), ..condition.into() }
     }
 
-    /// Returns a sentence that blames faults; `None` without any.
-    pub(super) fn sentence(&self, faults: &BTreeSet<FaultId>) -> Option<String> {
-        let subject = if faults.len() == 1 { "The fault was" } else { "The faults were" };
-        Some(format!("{subject} {}.", self.names(faults)?))
-    }
-
-    /// Names faults as the schedule does; `None` without any.
-    pub(super) fn names(&self, faults: &BTreeSet<FaultId>) -> Option<String> {
-        let name = |id: &FaultId| Some(format!("{id} \"{}\"", self.all.get(id)?.text));
-        let mut names: Vec<String> = faults.iter().take(MAX_NAMED).filter_map(name).collect();
-        if faults.len() > MAX_NAMED {
-            names.push(many((faults.len() - MAX_NAMED) as u64, "other"));
+    pub(super) fn described(&self, faults: &mut dyn Iterator<Item = FaultId>) -> Blamed {
+        let mut described = Blamed::new();
+        for id in faults {
+            if let Some(fault) = self.all.get(&id) {
+                described.insert(id, fault.text.clone());
+            }
         }
-        let last = names.pop()?;
-        Some(if names.is_empty() { last } else { format!("{} and {last}", names.join(", ")) })
+        described
     }
 }

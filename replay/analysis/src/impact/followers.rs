@@ -3,8 +3,9 @@
 use faultline_invariants::Invariant;
 use faultline_types::time::{Instant, Span};
 
-use super::cause::{Cause, Symptom};
+use super::cause::Symptom;
 use super::diagnosis::{Chain, Diagnosis};
+use super::parts::TypedCause;
 use super::state::State;
 use crate::timeline::about;
 use crate::verdict::checker::{CheckResults, in_order};
@@ -30,7 +31,7 @@ impl SlowFollowers {
     }
 
     /// Returns the cause of lasting replication lag. It explains a violation if the lag outlasted the recovery phase.
-    pub(super) fn cause(&self, now: Instant, checks: &CheckResults, state: &State) -> Option<Cause> {
+    pub(super) fn cause(&self, now: Instant, checks: &CheckResults, state: &State) -> Option<TypedCause> {
         let duration = Some(INTERVAL * self.samples.len() as u64).filter(|length| *length >= MIN_LENGTH)?;
         let is_unrecovered = in_order(checks)
             .first()
@@ -40,8 +41,8 @@ impl SlowFollowers {
             _ => (Symptom::UnsettledPartitions, &self.samples[self.samples.len() / 2]),
         };
         let cause = chain.cause(explains, *at, state);
-        Some(Cause {
-            text: format!("Replication was at its limit for {}. {}", about(duration), cause.text),
+        Some(TypedCause {
+            parts: cause.parts.after(&format!("Replication was at its limit for {}.", about(duration))),
             duration,
             ..cause
         })

@@ -8,7 +8,8 @@ use faultline_types::kafka::config::OffsetReset;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
+use super::parts::TypedCause;
 use super::state::State;
 use crate::verdict::checker::{CheckResults, in_order};
 
@@ -29,7 +30,7 @@ impl Halts {
     }
 
     /// Describes one halt that lasted until `now`, preferably that of a group member.
-    pub(super) fn cause(&self, now: Instant, checks: &CheckResults, state: &State) -> Option<Cause> {
+    pub(super) fn cause(&self, now: Instant, checks: &CheckResults, state: &State) -> Option<TypedCause> {
         let is_violated = in_order(checks).first().is_some_and(|(report, _)| report.law == Invariant::Consume);
         let causes = self.0.iter().filter_map(|(&(partition, consumer), &(at, position))| {
             let ProcessKind::Consumer { group, config, .. } = &state.deployment.process(consumer)?.kind else {
@@ -47,7 +48,7 @@ impl Halts {
             let partition = state.topics.partition(partition);
             let text = format!("{} stopped reading {partition}: {problem}, and {rule}.", state.name(consumer));
             let explains = if is_violated && group.is_some() { Symptom::Violation } else { Symptom::ConsumerDelay };
-            Some(Cause { duration: now - at, ..Cause::new(CauseId::ApplicationStopped, explains, at, text) })
+            Some(TypedCause { duration: now - at, ..TypedCause::new(CauseId::ApplicationStopped, explains, at, text) })
         });
         causes.min_by_key(|cause| (cause.explains, cause.at))
     }

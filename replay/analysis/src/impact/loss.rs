@@ -11,13 +11,14 @@ use faultline_types::observation::{DownCause, Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 use super::RecordLoss;
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::commitment::Commitment;
 use super::diagnosis::Diagnosis;
 use super::faults::kinds_behind;
 use super::migration::Hazard;
 use super::obstacle::Obstacle;
 use super::operations::StepName;
+use super::parts::TypedCause;
 use super::state::{Absence, Lowered, State};
 use crate::timeline::about;
 use crate::verdict::losses::{Acknowledged, Loss, LossKind, Losses};
@@ -169,7 +170,12 @@ impl LossCauses {
     }
 
     /// The lost records by partition and cause, and one sentence per kind of cause.
-    pub(super) fn finish(&self, losses: &Losses, cluster: ClusterId, state: &State) -> (Vec<RecordLoss>, Vec<Cause>) {
+    pub(super) fn finish(
+        &self,
+        losses: &Losses,
+        cluster: ClusterId,
+        state: &State,
+    ) -> (Vec<RecordLoss>, Vec<TypedCause>) {
         let mut buckets: ChunkedMap<(TopicPartition, Vec<CauseId>), Bucket> = ChunkedMap::new();
         for (partition, record) in losses.missing() {
             let mut lossy = self.lossy.get(&partition).into_iter().flatten();
@@ -387,13 +393,13 @@ fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String,
     })
 }
 
-fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
+fn cause(id: CauseId, bucket: &Bucket, state: &State) -> TypedCause {
     const REPLICATE: &str = "Use a replication factor of 3, with min.insync.replicas=2 and acks=all.";
     let first = &bucket.first;
     let election = bucket.election.as_ref();
     let at = election.map_or(first.at, |election| election.at);
     if let Some((text, fix)) = cause_by_step(id, bucket, state) {
-        return Cause::new(id, Symptom::LostRecords, at, text).with_fix(fix);
+        return TypedCause::new(id, Symptom::LostRecords, at, text).with_fix(fix);
     }
     let partition = state.topics.partition(bucket.partition);
     let last_leader = state.partitions.get(&bucket.partition).and_then(|known| known.leader).unwrap_or_default();
@@ -504,7 +510,7 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
         _ => (format!("{new} led {partition} without records that the in-sync replicas had acknowledged."), None),
     };
     let text = state.faults.blame(text, faults_of(id, bucket, state));
-    Cause { fix: fix.map(str::to_owned), ..Cause::new(id, Symptom::LostRecords, at, text) }
+    TypedCause { fix: fix.map(str::to_owned), ..TypedCause::new(id, Symptom::LostRecords, at, text) }
 }
 
 /// Names the level from which a topic gets a property.

@@ -3,7 +3,9 @@
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition};
 use faultline_types::kafka::kraft::records::Record;
-use faultline_types::kafka::migration::{DriverError, DriverState, MigrationEvent, MigrationState, NodeMode};
+use faultline_types::kafka::migration::{
+    DriverError, DriverState, MIGRATION_PATH, MigrationEvent, MigrationState, NodeMode,
+};
 use faultline_types::kafka::znode::{self, PartitionStateZnode};
 use faultline_types::observation::{DownCause, Observation, Observed};
 use faultline_types::time::Instant;
@@ -31,6 +33,8 @@ pub(super) struct Migration {
     pub(super) finalized: ChunkedMap<TopicPartition, (i32, i32)>,
     zookeeper: ChunkedMap<TopicPartition, Znode>,
     last_zxid: u64,
+    /// The last time that `/migration` was written.
+    pub(super) advanced: Option<Instant>,
     controller_epoch: i32,
     /// The partitions whose leader epoch ZooKeeper lacked at the last rollback.
     pub(super) behind: Vec<TopicPartition>,
@@ -91,7 +95,7 @@ impl Migration {
             Observation::Down { .. } => _ = self.drivers.remove(&seen.process),
             Observation::ZkApply { txn, .. } if txn.zxid.0 > self.last_zxid => {
                 self.last_zxid = txn.zxid.0;
-                self.on_transaction(&txn.body);
+                self.on_transaction(&txn.body, seen.at);
             }
             _ => {}
         }
@@ -134,14 +138,16 @@ impl Migration {
         }
     }
 
-    fn on_transaction(&mut self, body: &TxnBody) {
+    fn on_transaction(&mut self, body: &TxnBody, now: Instant) {
         let (path, data, version) = match body {
             TxnBody::Create { path, data, .. } => (path, data, 0),
             TxnBody::SetData { path, data, version } => (path, data, *version),
-            TxnBody::Multi(bodies) => return bodies.iter().for_each(|body| self.on_transaction(body)),
+            TxnBody::Multi(bodies) => return bodies.iter().for_each(|body| self.on_transaction(body, now)),
             _ => return,
         };
-        if &**path == znode::CONTROLLER_EPOCH {
+        if &**path == MIGRATION_PATH {
+            self.advanced = Some(now);
+        } else if &**path == znode::CONTROLLER_EPOCH {
             self.controller_epoch = data.trim().parse().unwrap_or(self.controller_epoch);
         } else if let Some(id) = znode::parse_partition_state_path(path)
             && let Some(PartitionStateZnode { leader_epoch, controller_epoch, isr, .. }) = znode::decode(data)
@@ -209,6 +215,8 @@ pub(super) enum Hazard {
         state: DriverState,
         error: Option<DriverError>,
     },
+    /// The driver writes more slowly than the metadata log grows.
+    SlowDualWrite,
     /// The driver dropped a change when its session expired.
     ChangeDropped {
         controller: ProcessId,
@@ -264,6 +272,7 @@ impl Hazard {
             | Self::RaftEpoch { .. }
             | Self::VersionAhead { .. }
             | Self::VersionBehind { .. } => CauseId::KnownDefect,
+            Self::SlowDualWrite => CauseId::Overload,
         }
     }
 
@@ -287,6 +296,10 @@ impl Hazard {
                 state.name(*controller),
                 error.map(|error| format!(" after {error}")).unwrap_or_default()
             ),
+            Self::SlowDualWrite => "Dual write kept running, but fell behind the metadata log. The driver updates \
+                 /migration for one batch at a time, also for the no-op records of an idle quorum \
+                 (metadata.max.idle.interval.ms)."
+                .to_owned(),
             Self::ChangeDropped { controller } => format!(
                 "{} dropped a metadata change when its ZooKeeper session expired, and never sent it to the ZooKeeper-mode \
                  brokers.",
@@ -346,6 +359,7 @@ impl Hazard {
             Self::DriverStuck { state: DriverState::Inactive, .. } => {
                 "Restart the active controller. If /migration has no offset although the copy is complete, roll back."
             }
+            Self::SlowDualWrite => "Raise metadata.max.idle.interval.ms, or move the controllers closer to ZooKeeper.",
             Self::DriverStuck { .. } | Self::ChangeDropped { .. } => {
                 "Restart the active controller. Alert when the offset in /migration stops advancing, and after any \
                  ZooKeeper session expiry of a controller."

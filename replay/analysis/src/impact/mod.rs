@@ -17,6 +17,7 @@ pub mod consumption;
 mod control;
 mod diagnosis;
 mod downstream_loss;
+mod early_deletion;
 mod faults;
 mod followers;
 mod halts;
@@ -26,7 +27,9 @@ mod loss;
 mod migration;
 mod mirrors;
 mod obstacle;
+pub mod open;
 mod operations;
+pub mod parts;
 mod reads;
 mod recorder;
 mod retention;
@@ -50,7 +53,7 @@ pub use applications::{ClientImpact, OffsetRange, RequestErrors};
 pub use cause::description as cause_description;
 pub use cause::{Cause, CauseId, Symptom};
 pub use diagnosis::Relief;
-pub use recorder::{Recorder, stop_diagnosing, untested_faults};
+pub use recorder::{Recorder, deleted_early, finish_with_table, stop_diagnosing, untested_faults};
 pub use steps::StepResult;
 pub use transactions::{
     Ending, Explanation, FailedTransaction, FatalError, LsoStall, TransactionCounts, TransactionImpact,

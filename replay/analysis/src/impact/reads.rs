@@ -14,12 +14,13 @@ use faultline_types::time::{Instant, Span};
 
 use super::acknowledged::Log;
 use super::by_client::ByClient;
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::consumption::ReaderProgress;
 use super::diagnosis::{Diagnosis, Reason};
 use super::operations::StepName;
+use super::parts::TypedCause;
 use super::retention;
-use super::stall::{self, Episodes};
+use super::stall::{self, Episodes, Samples};
 use super::state::{Absence, State};
 use super::transactions::usual_lag;
 use super::{ReadStall, Reader, STALL, Skip, batching};
@@ -81,6 +82,8 @@ struct Cursor {
     /// The last time that `unread` advanced.
     advanced: Instant,
     longest_pause: Span,
+    /// The longest wait of any record, and its end.
+    worst_wait: (Span, Instant),
     /// See [`ReaderProgress::final_delay`].
     final_delay: Span,
     /// The first position. Earlier records are not meant for this reader.
@@ -474,7 +477,7 @@ impl Reads {
         now: Instant,
         losses: &Losses,
         state: &State,
-    ) -> (Vec<ReadStall>, Vec<Skip>, Vec<Cause>) {
+    ) -> (Vec<ReadStall>, Vec<Skip>, Vec<TypedCause>) {
         let mut skips = Vec::new();
         for ((index, partition), cursor) in self.cursors.iter_mut() {
             let reader = &self.readers[index];
@@ -493,7 +496,16 @@ impl Reads {
             }
         }
         let delayed = self.cursors.values().filter(|cursor| !cursor.stalls.is_empty());
-        let mut causes = stall::causes(delayed.flat_map(|cursor| cursor.samples.iter()), Symptom::ConsumerDelay, state);
+        let mut episodes = Vec::from_iter(delayed.flat_map(|cursor| cursor.samples.iter()));
+        episodes.sort_by_key(|samples| std::cmp::Reverse(samples.duration()));
+        // Slow reads may go on for far longer than any record waited, and would outvote the cause of that wait.
+        let worst = self.cursors.values().max_by_key(|cursor| cursor.worst_wait).and_then(Cursor::worst_samples);
+        if let Some(worst) = &worst
+            && episodes.first().is_some_and(|longest| longest.duration() > worst.duration() * 2)
+        {
+            episodes.insert(0, worst);
+        }
+        let mut causes = stall::causes_in_order(episodes, Symptom::ConsumerDelay, state);
         let mut named = ChunkedSet::new();
         let cause = |skip: &Skip| {
             let cause = skip_cause(skip, self.deleted.get(&skip.partition.topic), losses, state);
@@ -501,7 +513,7 @@ impl Reads {
             let cursor = reader.and_then(|reader| self.cursors.get((reader, skip.partition)));
             let overtaken = cursor.filter(|_| skip.cause == CauseId::Retention);
             let faults = overtaken.map_or_else(Vec::new, |cursor| cursor.samples.faults_at(skip.at, state));
-            Cause { text: state.faults.blame(cause.text, faults), ..cause }
+            TypedCause { parts: state.faults.blame(cause.parts.condition, faults), ..cause }
         };
         causes.extend(skips.iter().filter(|skip| named.insert(skip.cause)).map(cause));
         (self.cursors.iter_mut().flat_map(|(_, cursor)| cursor.stalls.drain(..)).collect(), skips, causes)
@@ -516,6 +528,13 @@ fn fetch_wait(consumer: ProcessId, state: &State) -> Span {
 }
 
 impl Cursor {
+    /// Returns the samples of what held up only its longest wait, if they cover most of that wait.
+    fn worst_samples(&self) -> Option<Samples> {
+        let (length, until) = self.worst_wait;
+        let mut parts = self.samples.iter().map(|episode| episode.within(until - length, until + STALL));
+        parts.find(|part| part.duration() * 2 > length)
+    }
+
     fn is_late(&self, acknowledged: Instant, now: Instant) -> bool {
         now - acknowledged.max(self.started) >= STALL + self.usual_lag
     }
@@ -533,6 +552,7 @@ impl Cursor {
         }
         let since = acknowledged.max(self.started);
         let delay = until - since;
+        self.worst_wait = self.worst_wait.max((delay, until));
         let from = batching::stall_start(since, self.usual_lag);
         self.longest_pause = self.longest_pause.max(until - from.max(self.advanced));
         match self.stalls.last_mut() {
@@ -577,7 +597,7 @@ fn has_expired(skip: &Skip, state: &State) -> bool {
 }
 
 /// Explains a skip. `deleted_by` is the step that deleted an earlier incarnation of the topic.
-pub(super) fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, losses: &Losses, state: &State) -> Cause {
+pub(super) fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, losses: &Losses, state: &State) -> TypedCause {
     let reader = skip.reader.name(&state.deployment);
     let (text, fix) = match (skip.cause, deleted_by) {
         (CauseId::TopicRecreated, Some(step)) => (
@@ -635,5 +655,5 @@ pub(super) fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, losses: &Lo
             Some("Prevent the loss of committed records that led to the truncation."),
         ),
     };
-    Cause { fix: fix.map(str::to_owned), ..Cause::new(skip.cause, Symptom::SkippedRecords, skip.at, text) }
+    TypedCause { fix: fix.map(str::to_owned), ..TypedCause::new(skip.cause, Symptom::SkippedRecords, skip.at, text) }
 }

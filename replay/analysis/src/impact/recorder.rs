@@ -17,18 +17,21 @@ use faultline_types::waits::{Facts, Inspector};
 use super::applications::{Applications, Sampling};
 use super::batching;
 use super::blocked::Blocked;
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::clients::Clients;
 use super::commits::CommitStalls;
 use super::consumption::{Consumption, Lagging, MirrorProgress};
 use super::control::{Control, second_ensemble};
 use super::diagnosis::{Diagnosis, Reason};
+use super::early_deletion::{Deletions, EarlyDeletion};
 use super::followers::SlowFollowers;
 use super::halts::Halts;
 use super::handover::Handover;
 use super::libraries;
 use super::loss::LossCauses;
 use super::mirrors::Flow;
+use super::open::WorkloadEnd;
+use super::parts::{CauseTable, TypedCause};
 use super::reads::Reads;
 use super::served::Review;
 use super::slow::Promptness;
@@ -66,6 +69,7 @@ pub struct Recorder {
     mirrors: Vec<Flow>,
     steps: Steps,
     pub(super) promptness: Promptness,
+    pub(super) workload_end: Option<WorkloadEnd>,
 }
 
 #[derive(Clone, Debug)]
@@ -95,6 +99,7 @@ struct Cluster {
     losses: LossCauses,
     /// The loss that the latest observation revealed.
     latest_loss: Option<Loss>,
+    deletions: Deletions,
     halts: Halts,
     followers: SlowFollowers,
     transactions: TransactionRecorder,
@@ -103,7 +108,7 @@ struct Cluster {
     /// The producer that stopped last, with a phrase that describes how it stopped.
     stopped_producer: Option<(ProcessId, String)>,
     /// The causes of the steps that failed.
-    failed_steps: Vec<Cause>,
+    failed_steps: Vec<TypedCause>,
     /// The last time that the operator's admin client sent a request that changes the cluster.
     operated: Option<Instant>,
 }
@@ -133,6 +138,7 @@ impl Recorder {
                 control: Control::default(),
                 losses: LossCauses::default(),
                 latest_loss: None,
+                deletions: Deletions::default(),
                 halts: Halts::default(),
                 followers: SlowFollowers::default(),
                 transactions: TransactionRecorder::default(),
@@ -157,6 +163,7 @@ impl Recorder {
             mirrors,
             steps: Steps::default(),
             promptness: Promptness::new(&deployment, start),
+            workload_end: None,
         }
     }
 
@@ -174,6 +181,10 @@ impl Recorder {
         self.promptness.observe(seen);
         self.clusters.show(seen, Cluster::observe);
         self.observe_across_clusters(seen);
+        if matches!(seen.what, Observation::LastRead) && self.clusters.all()[0].applications.is_none() {
+            let has_active_fault = self.clusters.all().iter().any(|cluster| cluster.state.faults.is_any_active());
+            self.workload_end = Some(WorkloadEnd { at: seen.at, has_active_fault });
+        }
         if let Some((step, of)) = self.steps.observe(seen) {
             // Observations do not name a step's cluster. Without the schedule, take the one that was operated last.
             let candidates = self.clusters.all_mut().iter_mut().filter(|it| of.is_none_or(|of| of == it.id));
@@ -210,6 +221,11 @@ impl Recorder {
             Some(stalls) => writes.with_stalls(stalls.into_iter().map(|(stall, _)| stall).collect()),
             None => writes.clone(),
         }
+    }
+
+    fn early_deletions(&self) -> Vec<EarlyDeletion> {
+        let of = |cluster: &Cluster| cluster.deletions.early(cluster.metrics.losses(), &cluster.state);
+        self.clusters.all().iter().filter_map(of).collect()
     }
 
     pub(super) fn review(&self) -> Review {
@@ -257,10 +273,20 @@ impl Recorder {
     /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
     /// there is only an unnamed one.
     pub fn finish(self, now: Instant, results: &CheckResults, clusters: &[(String, CheckResults)]) -> Impact {
+        self.finish_with_table(now, results, clusters).0
+    }
+
+    fn finish_with_table(
+        self,
+        now: Instant,
+        results: &CheckResults,
+        clusters: &[(String, CheckResults)],
+    ) -> (Impact, CauseTable) {
+        let deletions = self.early_deletions();
         let results_of = |index: usize| clusters.get(index).map_or(results, |(_, results)| results);
         let mirror_stalls = self.mirror_progress(now).flat_map(|mirror| mirror.stalls).collect();
         let state = |id| &self.clusters.of(id).state;
-        let mut causes: Vec<Cause> =
+        let mut causes: Vec<TypedCause> =
             self.mirrors.iter().flat_map(|flow| flow.causes(state(flow.source), state(flow.target))).collect();
         let violated = in_order(results).first().map(|(report, _)| report.law);
         if let Some(longest) = causes.iter_mut().max_by_key(|cause| cause.duration)
@@ -304,7 +330,7 @@ impl Recorder {
             open_reassignments: 0,
             applications: Vec::new(),
             transactions: TransactionImpact::default(),
-            causes,
+            causes: Vec::new(),
         };
         let logs: Vec<_> = parts.iter().map(|part| (&part.state, part.metrics.losses())).collect();
         let stalled_by: Vec<_> = self
@@ -312,9 +338,14 @@ impl Recorder {
             .iter()
             .map(|flow| flow.stalled_by(logs[usize::from(flow.source.0)].0, logs[usize::from(flow.target.0)].0))
             .collect();
-        super::downstream_loss::add(&logs, &stalled_by, &mut impact);
-        let longest_reads = (0..).zip(parts).filter_map(|(index, it)| it.finish(now, results_of(index), &mut impact));
+        super::downstream_loss::add(&logs, &stalled_by, &mut impact, &mut causes);
+        let longest_reads =
+            (0..).zip(parts).filter_map(|(index, it)| it.finish(now, results_of(index), &mut impact, &mut causes));
         let longest_read = longest_reads.max_by_key(|(delay, _)| *delay).map(|(_, cause)| cause);
+        // A reader that retention overtook has the same cause, with more detail.
+        if causes.iter().all(|cause| cause.id != CauseId::Retention) {
+            causes.extend(deletions.into_iter().map(|deletion| deletion.cause));
+        }
         let unsent = unsent + impact.transactions.unsent;
         let unsent = unsent + impact.blocked_producers.iter().map(|blocked| blocked.unsent).sum::<u64>();
         let counts = &impact.summary.counts;
@@ -326,12 +357,12 @@ impl Recorder {
         impact.metadata_stalls.sort_by_key(|stall| stall.from);
         impact.skips.sort_by_key(|skip| skip.at);
         // A split brain of zero duration is only a handover between two controllers.
-        impact.causes.retain(|cause| cause.explains != Symptom::SplitBrain || split_brain > Span::ZERO);
+        causes.retain(|cause| cause.explains != Symptom::SplitBrain || split_brain > Span::ZERO);
         let outage = impact.worst_stall().filter(|stall| stall.duration() == impact.write_outage()).cloned();
-        let explains_outage = |cause: &Cause| {
+        let explains_outage = |cause: &TypedCause| {
             outage.as_ref().is_some_and(|it| it.causes.contains(&cause.id) && (it.from..=it.until).contains(&cause.at))
         };
-        impact.causes.sort_by_key(|cause| {
+        causes.sort_by_key(|cause| {
             let is_of_worst = cause.explains != Symptom::ConsumerDelay && explains_outage(cause)
                 || Some(cause) == longest_read.as_ref();
             (cause.explains, !is_of_worst, std::cmp::Reverse(cause.duration))
@@ -340,12 +371,13 @@ impl Recorder {
         // L-PRODUCE is violated by a stall that never ends, so it has the cause of that stall.
         if violated == Some(Invariant::Produce)
             && outage.as_ref().is_some_and(|stall| !stall.resumed)
-            && impact.causes.iter().all(|cause| cause.explains != Symptom::Violation)
-            && let Some(cause) = impact.causes.iter().find(|it| explains_outage(it) && it.id != CauseId::Stuck)
+            && causes.iter().all(|cause| cause.explains != Symptom::Violation)
+            && let Some(cause) = causes.iter().find(|it| explains_outage(it) && it.id != CauseId::Stuck)
         {
-            impact.causes.insert(0, Cause { explains: Symptom::Violation, ..cause.clone() });
+            causes.insert(0, TypedCause { explains: Symptom::Violation, ..cause.clone() });
         }
-        impact
+        impact.causes = causes.iter().map(TypedCause::released).collect();
+        (impact, CauseTable(causes))
     }
 }
 
@@ -370,6 +402,21 @@ impl Inspector for Recorder {
     }
 }
 
+/// Like [`Recorder::finish`], with the content of the causes.
+pub fn finish_with_table(
+    recorder: Recorder,
+    now: Instant,
+    results: &CheckResults,
+    clusters: &[(String, CheckResults)],
+) -> (Impact, CauseTable) {
+    recorder.finish_with_table(now, results, clusters)
+}
+
+/// Returns the number of acknowledged records that retention deleted before their time, because a clock was wrong.
+pub fn deleted_early(recorder: &Recorder) -> u64 {
+    recorder.early_deletions().iter().map(|deletion| deletion.records).sum()
+}
+
 /// Makes a recorder only measure from now on. Its figures stay the same, but its causes are of no use.
 pub fn stop_diagnosing(recorder: &mut Recorder) {
     for cluster in recorder.clusters.all_mut() {
@@ -385,7 +432,7 @@ pub fn untested_faults(recorder: &Recorder) -> (Vec<String>, usize) {
 }
 
 /// Counts the partitions that steps left impaired or moving at the end of the run, and returns one cause of each kind.
-fn unsettled(state: &State, impact: &mut Impact) -> Vec<Cause> {
+fn unsettled(state: &State, impact: &mut Impact) -> Vec<TypedCause> {
     let diagnosis = Diagnosis::new(state);
     let mut reasons: ChunkedMap<CauseId, Reason> = ChunkedMap::new();
     for id in state.operated_partitions() {
@@ -431,6 +478,7 @@ impl Cluster {
             return;
         }
         self.losses.observe(seen, loss, &self.state);
+        self.deletions.observe(seen);
         self.halts.observe(seen);
         let changes = self.state.observe(seen);
         for change in &changes {
@@ -517,14 +565,21 @@ impl Cluster {
             self.commit_samples.entry(consumer).or_default().add(chains, now);
         }
         self.followers.sample(&diagnosis, now);
-        self.control.sample(&diagnosis, now);
+        self.control.sample(&diagnosis, &self.state);
         let cut_off = diagnosis.cut_off_from_quorum();
         self.state.harmed_sessions = diagnosis.harmed_sessions();
         self.state.migration.iter_mut().for_each(|migration| migration.cut_off.extend(cut_off.iter().copied()));
     }
 
-    /// Adds the cluster's results to `impact`. Returns the longest delay of a modelled reader, with its first cause.
-    fn finish(mut self, now: Instant, checks: &CheckResults, impact: &mut Impact) -> Option<(Span, Cause)> {
+    /// Adds the cluster's results to `impact`, and its causes to `found`. Returns the longest delay of a modelled reader,
+    /// with its first cause.
+    fn finish(
+        mut self,
+        now: Instant,
+        checks: &CheckResults,
+        impact: &mut Impact,
+        found: &mut Vec<TypedCause>,
+    ) -> Option<(Span, TypedCause)> {
         while self.next_sample <= now {
             self.sample(None);
         }
@@ -598,7 +653,7 @@ impl Cluster {
         impact.reread_records += self.reads.reread();
         let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), state);
         let first_read = read_causes.iter().find(|cause| cause.explains == Symptom::ConsumerDelay);
-        let first_read = first_read.map(|cause| Cause { cluster: self.id, ..cause.clone() });
+        let first_read = first_read.map(|cause| TypedCause { cluster: self.id, ..cause.clone() });
         let longest_read = read_stalls.iter().map(|stall| stall.delay).max().zip(first_read);
         impact.read_stalls.extend(read_stalls);
         impact.read_stalls.extend(self.commits.stalls(now));
@@ -636,12 +691,12 @@ impl Cluster {
         ));
 
         let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
-        impact.causes.extend(all.map(|cause| Cause { cluster: self.id, ..cause }));
+        found.extend(all.map(|cause| TypedCause { cluster: self.id, ..cause }));
         longest_read
     }
 
     /// Returns the causes that originate in the producers: their downtime, timeouts and retries.
-    fn client_causes(&self, impact: &Impact, duplicates: u64, now: Instant) -> Vec<Cause> {
+    fn client_causes(&self, impact: &Impact, duplicates: u64, now: Instant) -> Vec<TypedCause> {
         let mut causes = Vec::new();
         let idle = impact.no_producer.iter().filter(|period| period.cluster == self.id);
         if let Some(period) = idle.max_by_key(|period| period.until - period.from)
@@ -649,15 +704,15 @@ impl Cluster {
         {
             let text = format!("{} {how}, and no other producer was running.", self.state.name(*producer));
             let text = self.state.faults.blame(text, self.state.faults.stopper(*producer));
-            let cause = Cause::new(CauseId::ClientDown, Symptom::WriteOutage, period.from, text);
-            causes.push(Cause { duration: period.until - period.from, ..cause });
+            let cause = TypedCause::new(CauseId::ClientDown, Symptom::WriteOutage, period.from, text);
+            causes.push(TypedCause { duration: period.until - period.from, ..cause });
         }
         let (rejected, indeterminate) = self.metrics.failed_sends();
         let is_counted = |error: ErrorCode| rejected.of(error) + indeterminate.of(error) > 0;
         for (at, producer, error) in self.first_failures.iter().copied().filter(|(.., error)| is_counted(*error)) {
             let Some(config) = self.state.producer_config(producer) else { continue };
             let name = self.state.name(producer);
-            let cause = |id, text| Cause::new(id, Symptom::FailedSends, at, text);
+            let cause = |id, text| TypedCause::new(id, Symptom::FailedSends, at, text);
             causes.push(match (error, libraries::send_limits(config, self.blocked.has_timed_out(producer))) {
                 (ErrorCode::RequestTimedOut, Some(limits)) if config.retries > 0 => {
                     cause(CauseId::DeliveryTimeout, format!("The stall outlasted the timeouts of {name} ({limits})."))
@@ -686,7 +741,7 @@ impl Cluster {
         let producers = &self.state.scenario.workload.producers;
         if duplicates > 0 && producers.iter().any(|group| !group.config.enable_idempotence) {
             let text = "enable.idempotence=false: a producer retried batches that the leader had already appended.";
-            let cause = Cause::new(CauseId::NoIdempotence, Symptom::Duplicates, now, text.to_owned());
+            let cause = TypedCause::new(CauseId::NoIdempotence, Symptom::Duplicates, now, text.to_owned());
             causes.push(cause);
         }
         causes

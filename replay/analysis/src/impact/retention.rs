@@ -1,6 +1,6 @@
 //! The rule by which retention deleted a record. No observation names it, so it follows from the record's age.
 
-use faultline_types::id::{ProcessId, TopicPartition};
+use faultline_types::id::{ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::{BrokerConfig, TimestampType};
 use faultline_types::kafka::dynamic_config::overlay;
 use faultline_types::time::{Instant, Span};
@@ -83,6 +83,16 @@ pub(super) fn rule(partition: TopicPartition, record: Option<Acknowledged>, now:
         }
         None => unknown(),
     }
+}
+
+/// Returns a topic's retention time, unless its size is limited too or an operator has changed a limit.
+pub(super) fn only_by_time(topic: Topic, state: &State) -> Option<Span> {
+    let defaults = &state.scenario.cluster.kafka.brokers.first()?.config;
+    let own = state.scenario.workload.spec(topic).map(|spec| &spec.properties);
+    let config = own.map_or_else(|| defaults.clone(), |own| overlay(defaults, own));
+    let limits = ["retention.ms", "retention.bytes", "log.retention.ms", "log.retention.bytes"];
+    let is_changed = limits.iter().any(|name| state.operations.setter(name, topic, None).is_some());
+    if is_changed || config.log_retention_bytes >= 0 { None } else { time_limit(&config) }
 }
 
 /// `KafkaConfig.logRetentionTimeMillis`: the finest unit that is set counts, and a negative value means no limit.

@@ -118,7 +118,7 @@ impl Finding {
     /// Creates the finding about a client whose host has had no power since `at`.
     pub(super) fn of_lost_host(client: ProcessId, at: Instant, text: String, state: &State) -> Self {
         let evidence = format!("The host of {} lost power, and no other client took over.", state.name(client));
-        let evidence = state.faults.blame(evidence, state.faults.stopper(client));
+        let evidence = state.faults.blame(evidence, state.faults.stopper(client)).text();
         let fix = "Run instances in several sites. To test a single instance, choose a surviving site with --site.";
         Self::new(FindingKind::ClientDown, at, text, evidence, fix)
     }

@@ -7,8 +7,9 @@ use faultline_types::id::FaultId;
 use faultline_types::time::{Instant, Span};
 
 use super::STALL;
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::{Chain, Sampled};
+use super::parts::TypedCause;
 use super::state::State;
 
 /// Interval between diagnoses. Every stall is sampled at least once.
@@ -45,6 +46,16 @@ impl Samples {
     /// The time that the samples cover.
     pub(super) fn duration(&self) -> Span {
         SAMPLE * self.count
+    }
+
+    /// Returns the samples of the chains that were seen only within a period.
+    pub(super) fn within(&self, from: Instant, until: Instant) -> Self {
+        let mut part = Self::default();
+        for (chain, seen) in self.chains.iter().filter(|(_, seen)| from <= seen.first && seen.last <= until) {
+            part.chains.insert(chain.clone(), *seen);
+            part.count += seen.samples;
+        }
+        part
     }
 
     /// Returns whether the premise of one of the sampled chains came true.
@@ -153,26 +164,28 @@ impl Episodes {
 }
 
 /// One cause per kind, from the longest of `stalls` that has it. The causes of the longest stall come first.
-pub(super) fn causes<'a>(stalls: impl Iterator<Item = &'a Samples>, explains: Symptom, state: &State) -> Vec<Cause> {
+pub(super) fn causes<'a>(
+    stalls: impl Iterator<Item = &'a Samples>,
+    explains: Symptom,
+    state: &State,
+) -> Vec<TypedCause> {
     let mut stalls: Vec<&Samples> = stalls.collect();
     stalls.sort_by_key(|samples| std::cmp::Reverse(samples.count));
     causes_in_order(stalls, explains, state)
 }
 
 /// One cause per kind, from the first of `stalls` that has it.
-pub(super) fn causes_in_order(stalls: Vec<&Samples>, explains: Symptom, state: &State) -> Vec<Cause> {
-    let mut causes: Vec<Cause> = Vec::new();
+pub(super) fn causes_in_order(stalls: Vec<&Samples>, explains: Symptom, state: &State) -> Vec<TypedCause> {
+    let mut causes: Vec<TypedCause> = Vec::new();
     for stall in stalls {
         for (chain, at, duration) in stall.main(state) {
             if causes.iter().any(|cause| cause.id == chain.id()) {
                 continue;
             }
-            let mut cause = Cause { duration, ..chain.cause(explains, at, state) };
+            let mut cause = TypedCause { duration, ..chain.cause(explains, at, state) };
             // The first cause accounts for the whole of the longest stall.
-            if causes.is_empty()
-                && let Some(others) = state.faults.names(&stall.faults_besides(&chain, state))
-            {
-                cause.text += &format!(" Part of the stall was due to {others}.");
+            if causes.is_empty() {
+                cause.parts.other_faults = state.faults.described(&mut stall.faults_besides(&chain, state).into_iter());
             }
             causes.push(cause);
         }

@@ -147,7 +147,7 @@ pub(super) struct Partition {
     pub(super) isr: Vec<ProcessId>,
     /// The times at which the leader changed.
     pub(super) elections: Vec<Instant>,
-    /// Each replica that left the ISR, with the time.
+    /// Each replica that left the ISR other than by a controlled shutdown, with the time.
     pub(super) isr_exits: Vec<(ProcessId, Instant)>,
     /// The producers whose last write was rejected for its timestamp or its size, with the error.
     pub(super) rejections: ChunkedMap<ProcessId, ErrorCode>,
@@ -490,7 +490,9 @@ impl State {
         }
         let isr: Vec<ProcessId> = processes(&self.brokers, maximal).collect();
         for replica in known.isr.iter().filter(|replica| !isr.contains(replica)) {
-            known.isr_exits.push((*replica, self.now));
+            if !self.faults.is_shutting_down(*replica, self.now) {
+                known.isr_exits.push((*replica, self.now));
+            }
         }
         known.isr = isr;
         known.committed = Some(committed);

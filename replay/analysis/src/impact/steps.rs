@@ -9,9 +9,10 @@ use faultline_types::observation::{Observation, Observed, StepOutcome};
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::{Diagnosis, Reason};
 use super::operations::ROLLS;
+use super::parts::{CauseParts, TypedCause};
 use super::state::State;
 use crate::timeline::metadata::is_step;
 
@@ -131,22 +132,23 @@ impl Steps {
 }
 
 /// Explains a step that has just failed or timed out, from the state of its cluster.
-pub(super) fn failure(step: &StepResult, state: &State) -> Cause {
+pub(super) fn failure(step: &StepResult, state: &State) -> TypedCause {
     let (why, fix) = match step.outcome {
         Some(StepOutcome::TimedOut) => timeout(step, state),
         _ => {
             let (why, fix) = rejection(&step.kind);
             let needs_replicas = matches!(&*step.kind, "elect-leaders" | "cancel-reassignment");
             let reason = Diagnosis::new(state).replication().filter(|_| needs_replicas);
-            (reason.map_or_else(|| why.to_owned(), |reason| format!("{why} {}", reason.text(state))), fix.to_owned())
+            let why = reason.map_or_else(|| why.to_owned(), |reason| format!("{why} {}", reason.text(state)));
+            (why.into(), fix.to_owned())
         }
     };
-    let text = format!("Step {} {}. {why}", step.id, step.status());
-    Cause::new(CauseId::StepFailed, Symptom::FailedStep, state.now, text).with_fix(fix)
+    let parts = why.after(&format!("Step {} {}.", step.id, step.status()));
+    TypedCause::new(CauseId::StepFailed, Symptom::FailedStep, state.now, parts).with_fix(fix)
 }
 
 /// Returns the reason why a step has timed out, and the remedy.
-fn timeout(step: &StepResult, state: &State) -> (String, String) {
+fn timeout(step: &StepResult, state: &State) -> (CauseParts, String) {
     let diagnosis = Diagnosis::new(state);
     let id = step.id;
     let repeat = |what: &str| {
@@ -158,10 +160,10 @@ fn timeout(step: &StepResult, state: &State) -> (String, String) {
     if let Some(chain) =
         diagnosis.stalled_migration().filter(|_| matches!(&*step.kind, "migrate" | "roll-back-migration"))
     {
-        return (chain.text(state), chain.reason.fix(state).unwrap_or_default());
+        return (chain.parts(state), chain.reason.fix(state).unwrap_or_default());
     }
     if let Some(reason) = diagnosis.admin() {
-        return (reason.text(state), repeat("the admin client can reach a working metadata quorum"));
+        return (reason.text(state).into(), repeat("the admin client can reach a working metadata quorum"));
     }
     let reason = match &*step.kind {
         "replace-broker" => diagnosis.duplicate_broker(),
@@ -170,11 +172,11 @@ fn timeout(step: &StepResult, state: &State) -> (String, String) {
         _ => None,
     };
     if let Some(reason) = reason {
-        return (reason.text(state), reason.fix(state).unwrap_or_else(|| repeat("that replica is back")));
+        return (reason.text(state).into(), reason.fix(state).unwrap_or_else(|| repeat("that replica is back")));
     }
     match diagnosis.stalled_migration().filter(|_| state.is_kraft()) {
-        Some(chain) => (chain.text(state), chain.reason.fix(state).unwrap_or_default()),
-        None => (Reason::Unknown.text(state), repeat("the cluster has settled")),
+        Some(chain) => (chain.parts(state), chain.reason.fix(state).unwrap_or_default()),
+        None => (Reason::Unknown.text(state).into(), repeat("the cluster has settled")),
     }
 }
 

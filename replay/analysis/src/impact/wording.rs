@@ -9,10 +9,11 @@ use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::time::Instant;
 
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::Harm;
 use super::diagnosis::Reason;
 use super::libraries;
+use super::parts::{CauseParts, TypedCause};
 use super::state::{Absence, Level, MinIsr, State};
 use crate::timeline::many;
 
@@ -22,9 +23,16 @@ pub const REASSIGN: &str = "Reassign the partition evenly over the sites.";
 const TOO_LARGE: &str = "MESSAGE_TOO_LARGE (message.max.bytes on the brokers, or the topic's max.message.bytes)";
 
 impl Reason {
-    pub(super) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> Cause {
+    pub(super) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> TypedCause {
         let state = &state.as_of(at);
-        Cause { fix: self.fix(state), ..Cause::new(self.id(), explains, at, self.text(state)) }
+        TypedCause { fix: self.fix(state), ..TypedCause::new(self.id(), explains, at, self.parts(state)) }
+    }
+
+    /// Returns the condition. That of a transaction has a chain of its own, with faults.
+    pub(super) fn parts(&self, state: &State) -> CauseParts {
+        let Self::Transaction { producer, blocker } = self else { return self.text(state).into() };
+        let stalled = format!("The transactional writes of {} stalled, because", state.name(*producer));
+        blocker.parts(*producer, state).after(&stalled)
     }
 
     pub(super) fn id(&self) -> CauseId {
@@ -341,13 +349,7 @@ impl Reason {
                 name(follower),
                 state.replica_lag().as_ms()
             ),
-            Self::Transaction { producer, blocker } => {
-                format!(
-                    "The transactional writes of {} stalled, because {}",
-                    name(producer),
-                    blocker.text(*producer, state)
-                )
-            }
+            Self::Transaction { .. } => self.parts(state).condition,
             Self::LastStableOffset { consumer, partition, producer } => format!(
                 "{} reads with isolation.level=read_committed. An open transaction of {} held the last stable offset of \
                  {}, and so hid all later records, those of other producers included.",

@@ -60,13 +60,10 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
         }
         Event::MetadataStalled { duration, failed_elections } => {
             let elections = match failed_elections {
-                0 => "no candidate gets a majority".to_owned(),
-                count => format!("{} without a winner", many(*count, "election")),
+                0 => "the quorum has no leader".to_owned(),
+                count => format!("voters stand for election, {} without a winner", many(*count, "election")),
             };
-            (
-                "quorum",
-                format!("no metadata is committed for {}: voters stand for election, {elections}", about(*duration)),
-            )
+            ("quorum", format!("no metadata is committed for {}: {elections}", about(*duration)))
         }
         Event::Partitions { change, first, partitions, brokers } => {
             let (topic, [one, several], example) = partition_change(change, names);

@@ -5,13 +5,15 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::impact::{Cause, CauseId, Impact, ReadStall, Symptom};
 use faultline_analysis::released;
-use faultline_report::result::RunResult;
+use faultline_report::result::{RunResult, open_outages};
 use faultline_scenario::Scenario;
 use faultline_scenario::clients::idempotent_in_flight;
+use faultline_types::defect::Defect;
 use faultline_types::id::{ClusterId, Topic};
 use faultline_types::kafka::bootstrap::BOOTSTRAP_BROKERS;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::time::Span;
 
 use super::figure::Figure;
 use super::setting::Property::{self, Application, Consumer, Producer, Server};
@@ -33,19 +35,27 @@ pub(super) struct Candidate {
 }
 
 /// Returns the distinct changes that may lower a figure. The first choices of all causes precede the alternatives.
-pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec<Candidate> {
+pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult, max_outage: Span) -> Vec<Candidate> {
     let values = &scenario.setting_values();
     let impact = &result.impact;
     let explains = |cause: &&Cause| match Figure::measuring(cause.explains) {
         // Liveness fails through the stalls that do not end.
         Some(Figure::WriteOutageNs | Figure::ReadOutageNs) if figure == Figure::NotRecovered => true,
+        Some(Figure::WriteOutageNs) if figure == Figure::UnavailablePpm => true,
+        // No timeout outlasts a stall without an end.
+        Some(Figure::WriteOutageNs) if figure == Figure::FailedSends => open_outages(result).writes,
         _ => Figure::of_cause(cause).any(|measured| measured == figure),
     };
     let mut ranked = Vec::new();
+    for cause in result.causes.iter().filter(explains).filter(|cause| cause.id == CauseId::KnownDefect) {
+        let row = Row { cause, impact, settings: Settings { scenario: scenario.seen_from(cause.cluster), values } };
+        let changes = result.bugs.iter().flat_map(|bug| row.workarounds(*bug)).filter(|change| !change.is_empty());
+        ranked.extend(changes.map(|change| (0, Candidate { cause: (cause.cluster, cause.id), change })));
+    }
     // The result lists a kind of cause only once, even if it explains several effects.
     for cause in impact.causes.iter().filter(explains) {
         let row = Row { cause, impact, settings: Settings { scenario: scenario.seen_from(cause.cluster), values } };
-        let changes = row.of_cluster().into_iter().chain(row.changes()).filter(|change| !change.is_empty());
+        let changes = row.of_cluster(max_outage).into_iter().chain(row.changes()).filter(|change| !change.is_empty());
         ranked.extend(changes.map(|change| Candidate { cause: (cause.cluster, cause.id), change }).enumerate());
     }
     ranked.sort_by_key(|(rank, _)| *rank);
@@ -62,14 +72,32 @@ struct Row<'a> {
 }
 
 impl Row<'_> {
-    fn of_cluster(&self) -> Vec<Change> {
+    fn of_cluster(&self, max_outage: Span) -> Vec<Change> {
         // A saturated connection needs throughput, and the producers' timeout does not concern a reader.
         let is_of_reads = Figure::measuring(self.cause.explains) == Some(Figure::ReadOutageNs);
         let is_of_client = matches!(self.cause.id, CauseId::StaleLeader | CauseId::Reconnect | CauseId::NetworkFault);
         if released::relief(self.cause).is_some() || is_of_reads && is_of_client {
             return Vec::new();
         }
-        cluster::changes(self.cause.id, &self.settings)
+        cluster::changes(self.cause.id, &self.settings, max_outage)
+    }
+
+    /// Returns the settings that avoid a known bug without an upgrade.
+    fn workarounds(&self, bug: Defect) -> Vec<Change> {
+        match bug {
+            // KIP-899.
+            Defect::StaleBrokerList => {
+                let [producers, consumers] =
+                    [Producer, Consumer].map(|client| self.set(client("metadata.recovery.strategy"), "rebootstrap"));
+                vec![producers.clone(), consumers.clone(), producers.and(consumers)]
+            }
+            // Both need several batches in flight.
+            Defect::FirstBatchOvertaken | Defect::RetryOutsideWindow => {
+                let setting = self.settings.lower(Producer("max.in.flight.requests.per.connection"), 1);
+                vec![merged(setting.map(|it| it.with_risk(Some("lower throughput per connection".to_owned()))))]
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the alternatives for the cause, the most promising first. One that does not apply is empty.
@@ -89,6 +117,15 @@ impl Row<'_> {
             CauseId::StaleLeader | CauseId::Reconnect => vec![self.fresher_metadata(Producer)],
             CauseId::ClientIsolated => vec![self.wider_bootstrap(client)],
             CauseId::ControllerUnreachable => vec![self.fresher_metadata(client)],
+            CauseId::Overload
+                if self.cause.explains == Symptom::Violation && self.settings.scenario.cluster.kafka.migrates() =>
+            {
+                // The cluster still counts as one without controllers.
+                let setting = self.settings.raise(Server("metadata.max.idle.interval.ms"), 5_000);
+                vec![merged(
+                    setting.map(|it| Setting { phrase: format!("{} on the controllers", it.argument()), ..it }),
+                )]
+            }
             CauseId::Overload if !is_of_reads => {
                 let larger = [(Producer("linger.ms"), 100), (Producer("batch.size"), 262_144)];
                 vec![merged(larger.into_iter().filter_map(|(property, value)| self.settings.raise(property, value)))]
@@ -105,7 +142,11 @@ impl Row<'_> {
             CauseId::Rebalance | CauseId::ClientDown if is_of_reads => {
                 [self.faster_rebalances(), vec![self.sooner_tasks()]].concat()
             }
-            CauseId::OpenTransaction | CauseId::LastStableOffset => self.shorter_transactions(),
+            CauseId::OpenTransaction | CauseId::LastStableOffset => {
+                // A shorter transaction timeout ends a wait only by aborting its records.
+                [vec![self.shorter_requests()], self.shorter_transactions()].concat()
+            }
+            CauseId::NoReplica if is_of_reads => vec![self.replicated_copies()],
             CauseId::TransactionTimeout => vec![self.outlast_stall(Producer("transaction.timeout.ms"))],
             CauseId::TransactionError => vec![self.allowed_transaction_timeout(), self.restart()],
             CauseId::ApplicationStopped => vec![self.allow_reset(), self.restart()],
@@ -209,6 +250,27 @@ impl Row<'_> {
             mirrors.any(|it| u64::from(it.config.connect.scheduled_rebalance_max_delay_ms) > SHORT_TIMEOUT_MS);
         let setting = Setting::of_mirrors(&self.settings.scenario, NAME, &SHORT_TIMEOUT_MS.to_string());
         merged(is_long.then(|| setting.with_risk(Some("tasks move during a short restart too".to_owned()))))
+    }
+
+    /// Gives three replicas to the topics that mirrors create in this cluster.
+    fn replicated_copies(&self) -> Change {
+        let scenario = &self.settings.scenario;
+        let mut mirrors = scenario.mirrors.iter().filter(|mirror| mirror.to == self.cause.cluster);
+        if !mirrors.any(|mirror| mirror.config.connect.replication_factor < 3) {
+            return Change::default();
+        }
+        let phrase =
+            "replication.factor=3 in mm2.properties, and add replicas to the topics that it has created".to_owned();
+        let setting = Setting { phrase, ..Setting::of_mirrors(scenario, "replication.factor", "3") };
+        merged([setting.with_risk(Some("storage and replication traffic at the target".to_owned()))])
+    }
+
+    /// Makes producers give up sooner on a coordinator or leader that no longer answers.
+    fn shorter_requests(&self) -> Change {
+        if self.impact.transactions.waits.is_empty() {
+            return Change::default();
+        }
+        self.shorten(Producer("request.timeout.ms"), SHORT_TIMEOUT_MS)
     }
 
     fn faster_rebalances(&self) -> Vec<Change> {

@@ -10,6 +10,7 @@ use faultline_scenario::census::Census;
 use faultline_scenario::fault::{Fault, HostSelector};
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::id::{FaultId, HostId, Topic};
+use faultline_types::time::Span;
 
 use super::setting::{Change, Property, Setting, Settings};
 use crate::audit::change::{self, ASSIGNMENT, BOOTSTRAP, FACTOR, ZOOKEEPER_CONNECT, producer_option};
@@ -32,15 +33,15 @@ fn subject(cluster: &Scenario) -> Subject {
     Subject { scenario: cluster.clone(), ..Subject::new(cluster, Census::of(cluster)) }
 }
 
-/// Returns the alternatives for a cause, the smallest first.
-pub(super) fn changes(cause: CauseId, settings: &Settings<'_>) -> Vec<Change> {
+/// Returns the alternatives for a cause, the smallest first. Timeouts are chosen to fit into `max_outage`.
+pub(super) fn changes(cause: CauseId, settings: &Settings<'_>, max_outage: Span) -> Vec<Change> {
     let cluster = &settings.scenario;
     if !cluster.cluster.has_kafka() {
         return Vec::new();
     }
 
     let mut alternatives = Vec::new();
-    for remedy in remedies(&subject(cluster), &goal(cluster), cause) {
+    for remedy in remedies(&subject(cluster), &Goal { max_outage, ..goal(cluster) }, cause) {
         let mut change = Change::default();
         for part in remedy {
             match as_settings(&part, settings) {

@@ -2,11 +2,15 @@
 
 use faultline_analysis::impact::{Cause, STALL, Symptom};
 use faultline_analysis::released;
-use faultline_analysis::timeline::{about, grouped};
+use faultline_analysis::timeline::grouped;
 use faultline_report::report::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
-use faultline_report::result::{Kind, RunResult};
+use faultline_report::report::{numbers, stated};
+use faultline_report::result::{Kind, RunResult, open_outages};
 use faultline_types::time::Span;
 use serde::Serialize;
+
+/// A share of 100 %.
+pub(super) const ALL_PPM: u64 = 1_000_000;
 
 /// A figure, serialised under its name in the JSON summary if it has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -29,6 +33,8 @@ pub(super) enum Figure {
     LatencyP50Ns,
     /// Not in [`Self::ALL`], since it only repeats the write outage unless a connection is saturated.
     LatencyP99Ns,
+    /// The complement of the availability. It is not in [`Self::ALL`] either, and matters only under a limit.
+    UnavailablePpm,
 }
 
 /// One figure of two runs.
@@ -37,6 +43,12 @@ pub(super) struct Shift {
     pub(super) figure: Figure,
     pub(super) before: u64,
     pub(super) after: u64,
+    /// Whether the figure was still growing at the end of the first run, and of the second.
+    #[serde(skip)]
+    pub(super) is_open: [bool; 2],
+    /// The user's limit.
+    #[serde(skip)]
+    pub(super) stated_limit: Option<u64>,
 }
 
 impl Figure {
@@ -107,11 +119,30 @@ impl Figure {
             Self::MissedExpectations => failures(Kind::Expectation),
             Self::LatencyP50Ns => impact.summary.latency_p50_ns.as_ns(),
             Self::LatencyP99Ns => impact.summary.latency_p99_ns.as_ns(),
+            Self::UnavailablePpm => ALL_PPM.saturating_sub(impact.availability_ppm.unwrap_or(0)),
         }
     }
 
+    fn is_open(self, result: &RunResult) -> bool {
+        match self {
+            Self::WriteOutageNs | Self::UnavailablePpm | Self::FailedSends => open_outages(result).writes,
+            Self::ReadOutageNs => open_outages(result).reads,
+            _ => false,
+        }
+    }
+
+    /// Returns a key that orders runs from the lowest to the highest figure.
+    pub(super) fn rank(self, result: &RunResult) -> (bool, u64) {
+        (self.is_open(result), self.of(result))
+    }
+
+    pub(super) fn exceeds(self, limit: u64, result: &RunResult) -> bool {
+        self.rank(result) > (false, limit)
+    }
+
     pub(super) fn between(self, before: &RunResult, after: &RunResult) -> Shift {
-        Shift { figure: self, before: self.of(before), after: self.of(after) }
+        let is_open = [before, after].map(|result| self.is_open(result));
+        Shift { figure: self, before: self.of(before), after: self.of(after), is_open, stated_limit: None }
     }
 
     /// Returns the highest value that needs no fix.
@@ -136,14 +167,23 @@ impl Figure {
 
 impl Shift {
     /// Returns whether the figure fell by a third, or by a fifth and to within its limit. Any change of a setting moves
-    /// it a little, as another seed would.
+    /// it a little, as another seed would. Ending an outage, or meeting the user's own limit, always counts.
     pub(super) fn is_gain(&self) -> bool {
+        if self.is_open.contains(&true) {
+            return self.is_open == [true, false];
+        }
+        if self.stated_limit.is_some_and(|limit| (self.after..self.before).contains(&limit)) {
+            return true;
+        }
         let meets_limit = (self.after..self.before).contains(&self.figure.tolerated());
         self.is_visible() && (self.after * 3 <= self.before * 2 || meets_limit && self.after * 5 <= self.before * 4)
     }
 
     /// Returns whether the figure rose by a tenth, or beyond what is tolerated.
     pub(super) fn is_cost(&self) -> bool {
+        if self.is_open == [false, true] {
+            return true;
+        }
         let crosses_limit = (self.before..self.after).contains(&self.figure.tolerated());
         crosses_limit || self.is_visible() && self.after * 10 >= self.before * 11
     }
@@ -172,16 +212,45 @@ impl Shift {
             Figure::MissedExpectations => "missed expectations",
             Figure::LatencyP50Ns => "median write latency",
             Figure::LatencyP99Ns => "99th percentile of write latency",
+            Figure::UnavailablePpm => "availability",
         };
-        let show = |value| self.figure.resolution().map_or_else(|| grouped(value), |_| about(Span::from_ns(value)));
-        format!("{label} {} -> {}", show(self.before), show(self.after))
+        let show = |value, is_open| match self.figure.resolution() {
+            Some(_) => stated::outage(Span::from_ns(value), is_open),
+            None if self.figure == Figure::UnavailablePpm => numbers::percent(ALL_PPM - value),
+            None if is_open => format!("at least {}", grouped(value)),
+            None => grouped(value),
+        };
+        format!("{label} {} -> {}", show(self.before, self.is_open[0]), show(self.after, self.is_open[1]))
     }
 }
 
-#[test]
-fn a_smaller_fall_is_a_gain_only_if_it_ends_within_the_limit() {
-    let ns = |seconds| Span::from_secs(seconds).as_ns();
-    let is_gain =
-        |(before, after)| Shift { figure: Figure::WriteOutageNs, before: ns(before), after: ns(after) }.is_gain();
-    assert_eq!([(90, 60), (90, 65), (41, 30), (37, 34), (30, 22)].map(is_gain), [true, false, true, false, false]);
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ns(seconds: u64) -> u64 {
+        Span::from_secs(seconds).as_ns()
+    }
+
+    fn outage(before: u64, after: u64) -> Shift {
+        let figure = Figure::WriteOutageNs;
+        Shift { figure, before: ns(before), after: ns(after), is_open: [false; 2], stated_limit: None }
+    }
+
+    #[test]
+    fn a_smaller_fall_is_a_gain_only_if_it_ends_within_the_limit() {
+        let is_gain = |(before, after)| outage(before, after).is_gain();
+        assert_eq!([(90, 60), (90, 65), (41, 30), (37, 34), (30, 22)].map(is_gain), [true, false, true, false, false]);
+        let under = |limit| Shift { stated_limit: Some(ns(limit)), ..outage(30, 22) }.is_gain();
+        assert_eq!([20, 25, 30].map(under), [false, true, false]);
+    }
+
+    #[test]
+    fn an_outage_without_an_end_is_worse_than_any_other() {
+        let ended = Shift { is_open: [true, false], ..outage(90, 100) };
+        assert!(ended.is_gain());
+        assert_eq!(ended.text(), "write outage at least 90 s -> 100 s");
+        assert!(!Shift { is_open: [true, true], ..outage(200, 90) }.is_gain());
+        assert!(Shift { is_open: [false, true], ..outage(200, 90) }.is_cost());
+    }
 }

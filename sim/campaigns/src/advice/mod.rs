@@ -1,11 +1,14 @@
 //! The adviser: the fixes for a run that did not pass.
 //!
+//! `goal` says which figures must fall.
 //! `candidates` proposes changes for each cause. Those of the cluster are the [audit](crate::audit)'s own repairs.
 //! `search` reruns them, and a fix is a change that helped with several seeds.
 
+mod action;
 mod candidates;
 mod cluster;
 mod figure;
+mod goal;
 mod search;
 mod sequence;
 mod setting;
@@ -17,12 +20,12 @@ use std::sync::Arc;
 use faultline_analysis::impact::{Cause, CauseId};
 use faultline_analysis::timeline::many;
 use faultline_report::plan::Plan;
-use faultline_report::report::answer::Status;
+use faultline_report::report::answer::{MAX_PASSING_OUTAGE, Status};
 use faultline_report::report::causes::as_advice;
 use faultline_report::report::command::quoted;
 use faultline_report::rerun::budget::{Budget, Untested};
 use faultline_report::rerun::bugs;
-use faultline_report::result::RunResult;
+use faultline_report::result::{RunResult, set_first_fix};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
@@ -59,6 +62,10 @@ struct Fix {
     /// The figures that fell, starting with the one that the fix is for.
     gains: Vec<Shift>,
     costs: Vec<Shift>,
+    /// The limits with which the command fails after the change.
+    unmet: Vec<String>,
+    /// Whether it makes the command pass with this seed, but not with every other one.
+    is_marginal: bool,
 }
 
 impl Fixes {
@@ -78,9 +85,32 @@ impl Fixes {
                 cause.fix = Some(fix.text());
             }
         }
+        // A known bug keeps its upgrade, since a setting may only have shifted the timing.
+        let is_red = result.gates().rejects(result.status());
+        if let Some((fix, cause)) = fixes.found.first().zip(result.causes.first_mut())
+            && is_red
+            && fix.unmet.is_empty()
+            && cause.id != CauseId::KnownDefect
+        {
+            cause.fix = Some(fix.text());
+        }
+        let first = match fixes.found.first() {
+            Some(fix) => Some(fix.brief()),
+            None if is_red && budget.runs > 0 => Some(fixes.lack()),
+            None => None,
+        };
+        set_first_fix(result, first);
         result.fixes = fixes.found.iter().map(Fix::text).collect();
         result.rerun_notes = fixes.notes();
         fixes
+    }
+
+    /// States that the search found nothing.
+    fn lack(&self) -> String {
+        match &self.notes()[..] {
+            [] => "None. The search has no change to try for this cause.".to_owned(),
+            notes => format!("None found. {}", notes.join(" ")),
+        }
     }
 
     /// Reports a search without a result, and the changes that stayed untested.
@@ -121,18 +151,36 @@ impl Fixes {
 impl Fix {
     /// Returns the `--set` arguments, if they make the whole change.
     fn arguments(&self) -> Option<Vec<String>> {
-        let Change { settings, layout, sequence } = &self.change;
-        (layout.is_empty() && sequence.is_none()).then(|| settings.iter().map(Setting::argument).collect())
+        let Change { settings, layout, sequence, action } = &self.change;
+        (layout.is_empty() && sequence.is_none() && action.is_none())
+            .then(|| settings.iter().map(Setting::argument).collect())
     }
 
     fn text(&self) -> String {
+        let Change { settings, layout, sequence, action } = &self.change;
         let flag = |it: &Setting| format!("--set {}={}", quoted([&it.key]), quoted([&it.value]));
-        let rerun = match self.arguments() {
-            Some(_) => format!("Rerun with `{}`", Vec::from_iter(self.change.settings.iter().map(flag)).join(" ")),
-            None => "Rerun".to_owned(),
-        };
-        let gains: Vec<String> = self.gains.iter().map(Shift::text).collect();
+        let mut flags = Vec::from_iter(settings.iter().map(flag));
+        flags.extend(action.iter().map(|action| format!("--fault {}", quoted([&action.phrase]))));
+        if layout.is_empty() && sequence.is_none() {
+            self.paragraph(&format!("Rerun with `{}`", flags.join(" ")), &self.gains)
+        } else {
+            self.paragraph("Rerun", &self.gains)
+        }
+    }
+
+    /// Returns the text for the first block, without the flags and the further gains.
+    fn brief(&self) -> String {
+        self.paragraph("Rerun", &self.gains[..1])
+    }
+
+    fn paragraph(&self, rerun: &str, gains: &[Shift]) -> String {
+        let gains: Vec<String> = gains.iter().map(Shift::text).collect();
         let mut text = format!("{} {rerun}: {}.", instruction(&self.change, &self.scenario), gains.join(", "));
+        if !self.unmet.is_empty() {
+            text += &format!(" It still misses {}.", self.unmet.join(" and "));
+        } else if self.is_marginal {
+            text += " That passes with this seed, but not with every other.";
+        }
 
         let costs: Vec<String> = self.costs.iter().map(Shift::text).chain(self.risks()).collect();
         if !costs.is_empty() {
@@ -142,13 +190,15 @@ impl Fix {
     }
 
     fn risks(&self) -> BTreeSet<String> {
-        let of_layout = self.change.layout.iter().filter_map(|change| change.trade_off(&self.scenario));
-        self.change.settings.iter().filter_map(|setting| setting.risk.clone()).chain(of_layout).collect()
+        self.change.risks(&self.scenario)
     }
 
     fn json(&self) -> Value {
+        let postponed = self.change.sequence.iter().flat_map(|sequence| &sequence.postponed);
         json!({
             "type": "fix",
+            "still_missed": self.unmet,
+            "postponed": Vec::from_iter(postponed.map(|(id, at)| json!({"fault": id, "at_ns": at}))),
             "set": self.arguments().unwrap_or_default(),
             "other_seeds": self.other_seeds,
             "causes": self.causes.iter().map(|(_, id)| id).collect::<BTreeSet<_>>(),
@@ -173,7 +223,7 @@ pub fn suggest(scenario: &Scenario, result: &mut RunResult) {
         if !result.causes.iter().any(is_open) {
             continue;
         }
-        let candidates = candidates::of(figure, scenario, result);
+        let candidates = candidates::of(figure, scenario, result, MAX_PASSING_OUTAGE);
         for cause in result.causes.iter_mut().filter(|cause| is_open(cause)) {
             let own = candidates.iter().find(|it| it.cause == (cause.cluster, cause.id));
             cause.fix = own.map(|it| as_advice(&instruction(&it.change, scenario)));
@@ -183,6 +233,7 @@ pub fn suggest(scenario: &Scenario, result: &mut RunResult) {
 
 fn instruction(change: &Change, scenario: &Scenario) -> String {
     let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
+    sentences.extend(change.action.iter().map(|action| action.text.clone()));
     sentences.extend(change.layout.iter().map(|change| change.text(scenario) + "."));
     if !change.settings.is_empty() {
         let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();

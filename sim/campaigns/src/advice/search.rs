@@ -7,21 +7,23 @@ use std::sync::Arc;
 use faultline_analysis::impact::{CauseId, Recorder};
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_report::plan::Plan;
-use faultline_report::report::answer::Status;
-use faultline_report::report::gates::FAIL_ON_SPLIT_BRAIN;
 use faultline_report::rerun::budget::{Budget, Untested};
 use faultline_report::result::RunResult;
 use faultline_run::run::Finished;
 use faultline_scenario::schedule::Schedule;
+use faultline_scenario::yaml::phrase;
 use faultline_scenario::{Scenario, Seeds};
 
 use super::candidates::{self, Candidate};
 use super::figure::{Figure, Shift};
+use super::goal::Goal;
 use super::setting::Change;
-use super::{Fix, Fixes, cluster, sequence};
+use super::{Fix, Fixes, action, cluster, sequence};
 
 /// Maximum number of changes in one fix.
-const MAX_COMBINED: usize = 3;
+const MAX_COMBINED: usize = 4;
+/// Number of candidates from which each further change is chosen.
+const ALTERNATIVES: usize = 2;
 
 /// Number of other seeds with which a fix is run.
 const OTHER_SEEDS: u64 = 2;
@@ -43,35 +45,40 @@ struct Search<'a> {
     plan: &'a Plan,
     finished: &'a Finished,
     result: &'a RunResult,
+    goal: Goal,
     budget: Budget,
     /// The reruns by their edits.
     reruns: BTreeMap<BTreeSet<String>, Result<Rc<Rerun>, Untested>>,
 }
 
-/// Searches fixes for each effect of a run, in the order of its causes.
+/// Searches the changes with which the command passes. If there are none, or if it passes already, searches a fix for
+/// each figure that is too high.
 pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budget: Budget) -> Fixes {
-    let mut search = Search { plan, finished, result, budget, reruns: BTreeMap::new() };
+    let goal = Goal::new(&plan.scenario, *result.gates(), result.status());
+    // The other figures end at a violation that stopped the run, so they cannot be compared.
+    let targets = if finished.judgement.ended_early { vec![Figure::Violations] } else { goal.missed(result) };
+    let mut search = Search { plan, finished, result, goal, budget, reruns: BTreeMap::new() };
     let mut found: Vec<Fix> = Vec::new();
     let mut lucky = 0;
-    for figure in search.targets() {
-        if !found.iter().flat_map(|fix| &fix.gains).any(|gain| gain.figure == figure) {
-            let trials = search.lower(figure);
-            let mut fixed: Vec<Figure> = found.iter().map(|fix| fix.gains[0].figure).collect();
-            // No setting is tried against a split brain, but none may prolong one that failed the run.
-            if result.missed_gates().iter().any(|(gate, _)| *gate == FAIL_ON_SPLIT_BRAIN) {
-                fixed.push(Figure::SplitBrainNs);
-            }
-            // A fix must not contradict that of a graver effect.
-            let agrees = |fix: &Fix| fix.costs.iter().all(|cost| !fixed.contains(&cost.figure));
-            for trial in &trials {
-                let fix = search.fix(figure, trial);
-                if agrees(&fix) {
-                    match search.confirm(fix) {
-                        Some(fix) => found.push(fix),
-                        None => lucky += 1,
-                    }
+    for (index, &figure) in targets.iter().enumerate() {
+        if found.iter().flat_map(|fix| &fix.gains).any(|gain| gain.figure == figure) {
+            continue;
+        }
+        // A fix must not contradict that of a graver effect, or add to a graver failure.
+        let fixed = Vec::from_iter(found.iter().map(|fix| fix.gains[0].figure));
+        let graver = if search.goal.is_red { &targets[..index] } else { &fixed };
+        for trial in search.lower(figure) {
+            let fix = search.fix(figure, &trial);
+            if fix.costs.iter().all(|cost| !graver.contains(&cost.figure)) {
+                match search.confirm(fix) {
+                    Some(fix) => found.push(fix),
+                    None => lucky += 1,
                 }
             }
+        }
+        if search.goal.is_red && found.iter().any(|fix| fix.unmet.is_empty()) {
+            found.retain(|fix| fix.unmet.is_empty());
+            break;
         }
     }
     let untested = search.reruns.into_iter().filter_map(|(arguments, rerun)| Some((rerun.err()?, arguments))).collect();
@@ -79,28 +86,8 @@ pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budge
 }
 
 impl Search<'_> {
-    /// Returns the figures that need a fix.
-    fn targets(&self) -> Vec<Figure> {
-        let result = self.result;
-        // The other figures end at the violation, so they cannot be compared.
-        if self.finished.judgement.ended_early {
-            return vec![Figure::Violations];
-        }
-        let mut targets = Vec::new();
-        for figure in result.causes.iter().chain(&result.impact.causes).flat_map(Figure::of_cause) {
-            if !self.is_tolerable(figure, result) && !targets.contains(&figure) {
-                targets.push(figure);
-            }
-        }
-        targets
-    }
-
-    fn is_tolerable(&self, figure: Figure, result: &RunResult) -> bool {
-        // A gate or an expectation may be stricter than the verdict's own limits. One that a loss can explain is not
-        // taken for a limit on outages.
-        let is_strict = self.result.status() == Status::Fail
-            && Figure::Violations.of(self.result) + Figure::LostRecords.of(self.result) == 0;
-        figure.of(result) <= if is_strict { 0 } else { figure.tolerated() }
+    fn candidates(&self, figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec<Candidate> {
+        candidates::of(figure, scenario, result, self.goal.max_outage(figure))
     }
 
     /// Returns the trials that lower a figure, the best first.
@@ -110,23 +97,45 @@ impl Search<'_> {
         }
 
         let mut trials: Vec<Trial> = Vec::new();
-        for candidate in candidates::of(figure, &self.plan.scenario, self.result) {
-            // Another cause may have a cheaper fix, which is worth a rerun if the choice is about durability.
-            let makes_needless = |it: &Trial| figure != Figure::LostRecords || it.parts[0].cause == candidate.cause;
+        for candidate in self.candidates(figure, &self.plan.scenario, self.result) {
+            // Once a change suffices, another is worth a rerun if it may cost less, or if the choice is about durability.
+            let risks = candidate.change.risks(&self.plan.scenario).len();
+            let makes_needless = |it: &Trial| match figure {
+                Figure::LostRecords => it.parts[0].cause == candidate.cause,
+                _ => !self.goal.is_red || self.price(figure, it) <= risks,
+            };
             if !trials.iter().any(|it| self.solves(figure, it) && makes_needless(it)) {
                 trials.extend(self.trial(vec![candidate]));
             }
         }
         trials.retain(|trial| Figure::Violations.of(&trial.rerun.result) == 0);
-        trials.sort_by_key(|trial| figure.of(&trial.rerun.result));
+        trials.sort_by_key(|trial| figure.rank(&trial.rerun.result));
         if trials.iter().any(|trial| self.solves(figure, trial)) {
             trials.retain(|trial| self.solves(figure, trial));
+            trials.sort_by_cached_key(|trial| self.price(figure, trial));
             return trials;
         }
+
         let combined = trials.first().and_then(|best| self.combine(figure, best.clone()));
         let single = trials.into_iter().find(|trial| self.helps(figure, trial));
         let is_better = |it: &Trial| single.as_ref().is_none_or(|single| self.beats(figure, it, single));
-        Vec::from_iter(combined.filter(is_better).or(single))
+        let best = combined.filter(is_better).or(single);
+        Vec::from_iter(best.or_else(|| self.by_operator(figure)))
+    }
+
+    /// Counts a trial's drawbacks: the figures that rose, and the known risks.
+    fn price(&self, figure: Figure, trial: &Trial) -> usize {
+        let fix = self.fix(figure, trial);
+        fix.costs.len() + fix.risks().len()
+    }
+
+    /// Returns the trial in which the operator stops a leader, if that helps.
+    fn by_operator(&mut self, figure: Figure) -> Option<Trial> {
+        if !matches!(figure, Figure::WriteOutageNs | Figure::UnavailablePpm) {
+            return None;
+        }
+        let trial = self.trial(vec![action::stop_leader(self.plan, self.result)?]);
+        trial.filter(|trial| self.helps(figure, trial))
     }
 
     /// Returns the trial in which the operator waits, if a lack of servers caused the effect and waiting removes it.
@@ -144,45 +153,80 @@ impl Search<'_> {
     fn combine(&mut self, figure: Figure, mut trial: Trial) -> Option<Trial> {
         let mut best: Option<Trial> = None;
         while trial.parts.len() < MAX_COMBINED && !self.solves(figure, &trial) {
-            let made = joined(&trial.parts);
-            let is_new = |it: &Candidate| {
-                it.change.settings.iter().all(|new| made.settings.iter().all(|old| old.key != new.key))
-                    && (it.change.layout.is_empty() || made.layout.is_empty())
-            };
-            let mut next =
-                candidates::of(figure, &trial.rerun.plan.scenario, &trial.rerun.result).into_iter().filter(is_new);
-            let Some(larger) = next.find_map(|it| self.trial([&trial.parts[..], &[it]].concat())) else { break };
+            let Some(larger) = self.extend(figure, &trial) else { break };
             trial = larger;
             if self.helps(figure, &trial) && best.as_ref().is_none_or(|best| self.beats(figure, &trial, best)) {
                 best = Some(trial.clone());
             }
         }
+
         let mut best = best?;
-        for index in (0..best.parts.len() - 1).rev() {
+        let mut index = 0;
+        while best.parts.len() > 1 && index < best.parts.len() {
             let mut parts = best.parts.clone();
             parts.remove(index);
-            let smaller = self.trial(parts).filter(|it| self.helps(figure, it) && !self.beats(figure, &best, it));
-            best = smaller.unwrap_or(best);
+            match self.trial(parts).filter(|it| self.helps(figure, it) && !self.beats(figure, &best, it)) {
+                // Without this part, an earlier one may be needless too.
+                Some(smaller) => (best, index) = (smaller, 0),
+                None => index += 1,
+            }
         }
         Some(best)
     }
 
+    /// Adds one change to a trial: for the figure if it is still too high, and otherwise for the next that is.
+    fn extend(&mut self, figure: Figure, trial: &Trial) -> Option<Trial> {
+        let Rerun { plan, result } = &*trial.rerun;
+        let missed = self.goal.missed(result);
+        let aim = if missed.contains(&figure) || !self.goal.is_red { figure } else { *missed.first()? };
+
+        // A stated limit may need a timeout that is shorter still.
+        let made = joined(&trial.parts);
+        let mut next = self.candidates(aim, &plan.scenario, result);
+        next.retain(|Candidate { change, .. }| {
+            let is_new = change.settings.iter().all(|new| made.settings.iter().all(|old| old.key != new.key));
+            (is_new || self.goal.is_red) && (change.layout.is_empty() || made.layout.is_empty())
+        });
+
+        let mut tried: Vec<Trial> = Vec::new();
+        for candidate in next {
+            // Each part needs one more rerun to show that it is necessary.
+            if tried.len() == ALTERNATIVES || self.budget.runs as usize <= trial.parts.len() {
+                break;
+            }
+            let Some(larger) = self.trial([&trial.parts[..], &[candidate]].concat()) else { continue };
+            if self.beats(aim, &larger, trial) {
+                return Some(larger);
+            }
+            tried.push(larger);
+        }
+        tried.into_iter().min_by_key(|larger| aim.rank(&larger.rerun.result))
+    }
+
     /// Returns whether a trial clearly lowers the figure, without a violation or a worse kind of damage.
     fn helps(&self, figure: Figure, trial: &Trial) -> bool {
-        let shift = |figure: Figure| figure.between(self.result, &trial.rerun.result);
+        let result = &trial.rerun.result;
+        let shift = |figure: Figure| self.goal.shift(figure, self.result, result);
         let mut graver = Figure::ALL.into_iter().take_while(|it| *it != figure && *it != Figure::WriteOutageNs);
-        shift(figure).is_gain()
-            && shift(Figure::Violations).after == 0
-            && graver.all(|it| shift(it).after <= shift(it).before)
+        // A fix for a warning must not fail a command that passed.
+        let is_gain = match (self.goal.is_red, self.goal.is_met(result)) {
+            (true, true) => figure.rank(result) < figure.rank(self.result),
+            (false, _) if !result.missed_gates().is_empty() => false,
+            _ => shift(figure).is_gain(),
+        };
+        is_gain && shift(Figure::Violations).after == 0 && graver.all(|it| shift(it).after <= shift(it).before)
     }
 
     fn solves(&self, figure: Figure, trial: &Trial) -> bool {
-        self.helps(figure, trial) && self.is_tolerable(figure, &trial.rerun.result)
+        let result = &trial.rerun.result;
+        let suffices =
+            if self.goal.is_red { self.goal.is_met(result) } else { !figure.exceeds(figure.tolerated(), result) };
+        suffices && self.helps(figure, trial)
     }
 
     fn beats(&self, figure: Figure, trial: &Trial, other: &Trial) -> bool {
-        figure.between(&other.rerun.result, &trial.rerun.result).is_gain()
-            || self.solves(figure, trial) && !self.solves(figure, other)
+        let is_lower = self.goal.shift(figure, &other.rerun.result, &trial.rerun.result).is_gain();
+        !self.solves(figure, other) && (is_lower || self.solves(figure, trial))
     }
 
     /// Applies changes, and runs the result once. `None` if it is invalid or stays untested.
@@ -207,13 +251,17 @@ impl Search<'_> {
             return Some(Err(Untested::OtherFaults));
         }
 
-        let scenario = match configured {
+        let mut scenario = match configured {
             configured if change.layout.is_empty() => configured?,
             Some(configured) => cluster::with_layout(&configured, &change.layout)?,
             // Before Kafka 3.7, a higher min ISR is valid only once the replicas exist.
             None => cluster::with_layout(&self.plan.scenario, &change.layout)?.with_settings(&pairs).ok()?,
         };
         let mut schedule = change.sequence.as_ref().map_or(&self.plan.schedule, |it| &it.schedule).clone();
+        if let Some(action) = &change.action {
+            phrase::add(&mut scenario, std::slice::from_ref(&action.phrase)).ok()?;
+            schedule = Schedule::draw(&scenario, self.plan.seeds.faults);
+        }
         if !change.layout.is_empty() {
             cluster::follow_sites(&mut schedule, &self.plan.scenario, &scenario);
         }
@@ -227,11 +275,13 @@ impl Search<'_> {
         for step in 1..=OTHER_SEEDS {
             let seeds = Seeds::from(plan.seeds.faults.wrapping_add(step));
             let Ok(other) = self.rerun(Plan { seeds, ..plan.clone() }) else { break };
-            let shift = |figure: Figure| figure.between(self.result, &other.result);
-            if !shift(fix.gains[0].figure).is_gain() {
+            let shift = |figure: Figure| self.goal.shift(figure, self.result, &other.result);
+            let passes = self.goal.is_red && self.goal.is_met(&other.result);
+            if !passes && !shift(fix.gains[0].figure).is_gain() {
                 return None;
             }
             fix.other_seeds += 1;
+            fix.is_marginal |= self.goal.is_red && !passes;
 
             // Durations vary with the seed anyway. Damage that the original run did not have is a price.
             for damage in
@@ -249,20 +299,25 @@ impl Search<'_> {
         let mut recorder = Recorder::new(&plan.scenario).with_schedule(&plan.schedule);
         let events = self.finished.outcome.events;
         let finished = self.budget.run(events, || plan.begin(), &mut Inspecting(&mut recorder))?;
-        Ok(Rerun { result: RunResult::new(&plan.scenario, &finished, recorder), plan })
+        let mut result = RunResult::new(&plan.scenario, &finished, recorder);
+        result.enforce(&self.goal.gates);
+        Ok(Rerun { plan, result })
     }
 
     fn fix(&self, target: Figure, trial: &Trial) -> Fix {
-        let shift = |figure: Figure| figure.between(self.result, &trial.rerun.result);
+        let shift = |figure: Figure| self.goal.shift(figure, self.result, &trial.rerun.result);
         let others = Figure::ALL.into_iter().filter(|figure| *figure != target).map(shift);
         let is_complete = !self.finished.judgement.ended_early;
-        let is_notable = |it: &Shift| is_complete && it.is_gain() && !self.is_tolerable(it.figure, self.result);
+        let is_notable =
+            |it: &Shift| is_complete && it.is_gain() && it.before > it.stated_limit.unwrap_or(it.figure.tolerated());
         Fix {
             causes: trial.parts.iter().map(|part| part.cause).collect(),
             change: joined(&trial.parts),
             scenario: Arc::clone(&self.plan.scenario),
             changed: trial.rerun.plan.clone(),
             other_seeds: 0,
+            unmet: if self.goal.is_red { self.goal.unmet(&trial.rerun.result) } else { Vec::new() },
+            is_marginal: false,
             gains: [shift(target)].into_iter().chain(others.clone().filter(is_notable)).collect(),
             costs: others.filter(Shift::is_cost).collect(),
         }

@@ -9,6 +9,7 @@ use faultline_types::id::Topic;
 use faultline_types::kafka::bootstrap::BOOTSTRAP_BROKERS;
 use faultline_types::kafka::profile::ClientProfile;
 
+use super::action::{self, Action};
 use super::sequence::Sequence;
 use crate::audit;
 
@@ -49,6 +50,7 @@ pub(super) struct Change {
     /// The audit's changes that no setting expresses.
     pub(super) layout: Vec<audit::change::Change>,
     pub(super) sequence: Option<Sequence>,
+    pub(super) action: Option<Action>,
 }
 
 impl Change {
@@ -60,7 +62,15 @@ impl Change {
     pub(super) fn edits(&self, scenario: &Scenario) -> BTreeSet<String> {
         let layout = self.layout.iter().map(|change| change.text(scenario));
         let sequence = self.sequence.iter().map(|sequence| sequence.text.clone());
-        self.settings.iter().map(Setting::argument).chain(layout).chain(sequence).collect()
+        let action = self.action.iter().map(|action| action.phrase.clone());
+        self.settings.iter().map(Setting::argument).chain(layout).chain(sequence).chain(action).collect()
+    }
+
+    /// Returns the drawbacks that the faults of one run may not show.
+    pub(super) fn risks(&self, scenario: &Scenario) -> BTreeSet<String> {
+        let of_layout = self.layout.iter().filter_map(|change| change.trade_off(scenario));
+        let of_action = self.action.iter().map(|_| action::RISK.to_owned());
+        self.settings.iter().filter_map(|setting| setting.risk.clone()).chain(of_layout).chain(of_action).collect()
     }
 
     /// Adds the edits of a later change. Of the settings with one key, the last counts.
@@ -70,6 +80,7 @@ impl Change {
             self.settings.push(setting);
         }
         self.layout.extend(later.layout);
+        self.action = later.action.or(self.action);
         self.sequence = later.sequence.or(self.sequence);
         self
     }

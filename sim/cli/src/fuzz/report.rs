@@ -15,7 +15,7 @@ use faultline_campaigns::fuzz::scored::ScoredCase;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::summary::Summary;
 use faultline_report::report::command::command;
-use faultline_report::report::gates::is_gate;
+use faultline_report::report::gates::{as_typed, is_gate};
 use faultline_scenario::budget;
 use faultline_scenario::swarm::Configuration;
 use faultline_types::time::Span;
@@ -163,7 +163,7 @@ pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> Strin
         };
         let runs = many(group.seeds, noun);
         let Group { law: invariant, smallest, what, .. } = group;
-        let invariant = faultline_invariants::Invariant::label_of(invariant);
+        let invariant = faultline_invariants::Invariant::label_of(as_typed(invariant));
         let _ = writeln!(out, "\n{invariant} in {runs}; smallest seed {smallest}{faults}: {what}");
         if let Some(cause) = report.causes.get(&group.smallest) {
             let _ = writeln!(out, "  cause   {cause}");

@@ -9,7 +9,7 @@ use faultline_analysis::timeline::topics::TopicNames;
 use faultline_record::record::RecordedViolation;
 use faultline_record::shrink::{Robustness, Shrunk, Size};
 use faultline_report::report::command::command;
-use faultline_report::report::gates::is_gate;
+use faultline_report::report::gates::{as_typed, is_gate};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::violations::violated;
 use faultline_scenario::Scenario;
@@ -25,7 +25,7 @@ use crate::divergence::Comparison;
 /// Formats a violation as `R-ACK-RULE at +7.006 s`, counted from the end of the warm-up as in other reports.
 pub(super) fn when(violation: &RecordedViolation, scenario: &Scenario) -> String {
     if is_gate(&violation.law) {
-        return violation.law.clone();
+        return as_typed(&violation.law).to_owned();
     }
     format!("{} at {}", faultline_invariants::Invariant::label_of(&violation.law), since_warm_up(violation, scenario))
 }
@@ -33,7 +33,7 @@ pub(super) fn when(violation: &RecordedViolation, scenario: &Scenario) -> String
 /// Returns the flags with which `sim run` repeats the failure of the smallest scenario.
 pub(super) fn flags(shrunk: &Shrunk) -> String {
     let seeds = shrunk.case.seeds.flags();
-    if is_gate(&shrunk.broken.law) { format!("{seeds} {}", shrunk.broken.law) } else { seeds }
+    if is_gate(&shrunk.broken.law) { format!("{seeds} {}", as_typed(&shrunk.broken.law)) } else { seeds }
 }
 
 fn since_warm_up(violation: &RecordedViolation, scenario: &Scenario) -> String {

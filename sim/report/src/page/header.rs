@@ -14,6 +14,7 @@ use crate::plan::Plan;
 use crate::report::answer::Status;
 use crate::report::marks::Mark;
 use crate::report::scorecard::Scorecard;
+use crate::report::stated::StatedLimit;
 use crate::report::summary::Summary;
 use crate::report::{applications, verdict};
 use crate::result::{Finding, RunResult};
@@ -116,6 +117,7 @@ impl Header {
         let rows = [
             row("Invariant", violations.iter().take(1).map(invariant).collect()),
             row("Impact", result.findings().iter().map(effect).collect()),
+            row("Limits", StatedLimit::all(result).iter().map(|limit| plain(limit.text())).collect()),
             row("Cause", result.causes.iter().map(cause).collect()),
             row("Fix", verdict::fixes(result, false).into_iter().map(plain).collect()),
             row("Reruns", result.rerun_notes.iter().cloned().map(plain).collect()),

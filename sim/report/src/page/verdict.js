@@ -24,8 +24,10 @@ faultline.verdict = (title, { status, summary, why, harm, rows }, goTo) => {
 
   const [prominent, folded] = [true, false].map((wanted) => rows.filter(({ label }) => PROMINENT.includes(label) === wanted));
   const contents = folded.filter(({ collapsed }) => !collapsed).map(({ label }) => label.toLowerCase()).join(", ");
+  const fix = rows.find(({ label }) => label === "Fix")?.items[0];
   const details = [
     ...why.map((paragraph) => make("p", { className: "why" }, make("b", { textContent: "Why " }), ...rich(paragraph))),
+    ...(fix ? [make("p", { className: "why fix" }, make("b", { textContent: "Fix " }), ...rich(fix.text))] : []),
     ...(prominent.length > 0 ? [entries(prominent)] : []),
     make("details", { className: "all" }, make("summary", { textContent: `Details: ${contents}` }), entries(folded)),
   ];

@@ -11,6 +11,7 @@ use faultline_scenario::operation::migration::MigrationStep;
 use faultline_types::time::{Instant, Span};
 
 use super::answer::{MAX_PASSING_OUTAGE, Status};
+use super::failure;
 use super::violations::{self, is_mechanism};
 use crate::result::{Finding, Kind, RunResult};
 
@@ -45,7 +46,7 @@ pub fn as_advice(text: &str) -> String {
 }
 
 /// Prefixes the cause with its cluster's name, if there are several clusters.
-fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
+pub(super) fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
     let name = scenario.name_of_cluster(cause.cluster).unwrap_or_default();
     if name.is_empty() {
         return cause.clone();
@@ -116,8 +117,13 @@ fn select(mut all: Vec<Cause>, effects: &[Finding], impact: &Impact) -> (Vec<Cau
 
 /// Puts the causes of a symptom first, because a gate has made it the headline.
 pub(crate) fn lead_with(result: &mut RunResult, symptom: Symptom) {
-    if !result.causes.iter().any(|cause| cause.explains == symptom) {
-        result.causes.extend(result.minor_causes.extract_if(.., |cause| cause.explains == symptom).take(1));
+    if let Some(mut main) = failure::main_cause(symptom, result).cloned() {
+        if !result.causes.contains(&main) && !result.minor_causes.contains(&main) {
+            label_advice(&mut main);
+        }
+        result.minor_causes.retain(|cause| *cause != main);
+        result.causes.retain(|cause| *cause != main);
+        result.causes.insert(0, main);
     }
     result.causes.sort_by_key(|cause| cause.explains != symptom);
 }

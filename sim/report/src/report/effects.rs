@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::impact::bounds::{blocked_times, has_mirrored, has_reads};
 use faultline_analysis::impact::consumption::Consumption;
+use faultline_analysis::impact::open::OpenOutages;
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::{Impact, STALL, Stalled, by_producer};
 use faultline_analysis::timeline::phases::Phase;
@@ -20,7 +21,7 @@ use faultline_types::time::Span;
 use super::answer::MAX_PASSING_OUTAGE;
 use super::numbers::percent;
 use super::{applications, guests, readers, steps, transactions};
-use crate::result::{Finding, Kind};
+use crate::result::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind};
 
 /// Maximum number of names to list; longer lists become a count.
 pub(super) const MAX_NAMES: usize = 3;
@@ -44,6 +45,23 @@ pub(crate) fn slow_partition(
         about(slow.duration)
     );
     Some(Finding::new(Kind::SlowWrites, text))
+}
+
+/// Adds the lasting harm that the released [`Impact`] has no fields for. `deleted` counts the records that retention
+/// deleted too early.
+pub(crate) fn add_lasting_harm(open: OpenOutages, deleted: u64, findings: &mut Vec<Finding>) {
+    if deleted > 0 {
+        findings.retain(|finding| finding.kind != Kind::NoLoss);
+        let graver = findings.iter().rposition(|it| matches!(it.kind, Kind::LostRecords | Kind::SkippedRecords));
+        let text = format!("retention deleted {} too early", many(deleted, "acknowledged record"));
+        findings.insert(graver.map_or(0, |index| index + 1), Finding::new(EARLY_DELETION, text));
+    }
+    if open.writes {
+        findings.push(Finding::new(ENDLESS_WRITE_OUTAGE, "the write outage had not ended when the run did"));
+    }
+    if open.reads {
+        findings.push(Finding::new(ENDLESS_READ_OUTAGE, "the read outage had not ended when the run did"));
+    }
 }
 
 /// Returns all effects on clients. There is at least one.

@@ -3,10 +3,11 @@
 //! A violated invariant identifies what went wrong. A limit such as `--max-lost 0` does not, so campaigns group its
 //! failures by their cause, and shrinking preserves it.
 
+use std::cmp::Reverse;
 use std::ops::ControlFlow;
 
-use faultline_analysis::impact::{Cause, CauseId, Symptom};
-use faultline_analysis::released;
+use faultline_analysis::impact::parts::CauseParts;
+use faultline_analysis::impact::{Cause, CauseId, STALL, Symptom};
 use faultline_invariants::Invariant;
 use faultline_record::record::Checkpoint;
 use faultline_run::guard::{PANIC, guard};
@@ -70,27 +71,58 @@ pub fn diagnose_again(id: &str, plan: &Plan, gates: &Gates) -> Option<Diagnosis>
 
 /// Returns the main cause of the missed gate or expectation `id`.
 pub(crate) fn cause(id: &str, scenario: &Scenario, result: &RunResult) -> Option<Cause> {
-    let symptom = symptom(id, scenario, result)?;
-    let impact = &result.impact;
-    // The verdict lists each kind of cause only once, even if it explains several symptoms.
-    let all = result.causes.iter().chain(&result.minor_causes).chain(&impact.causes);
-    let all: Vec<&Cause> = all.filter(|cause| cause.explains == symptom).collect();
-    let of_kind = |id: &CauseId| all.iter().copied().find(|cause| cause.id == *id);
-    // A single in-sync replica loses nothing until another replica is elected.
-    let first = *all.iter().find(|cause| cause.id != CauseId::SingleInSyncReplica)?;
-    match symptom {
-        Symptom::WriteOutage => {
-            let of_worst = impact.worst_stall().and_then(|stall| of_kind(stall.causes.first()?));
-            Some(of_worst.unwrap_or(first).clone())
-        }
-        Symptom::LostRecords => {
-            let largest = impact.losses.iter().filter(|it| it.causes.contains(&first.id)).max_by_key(|it| it.records);
-            let others = largest.into_iter().flat_map(|loss| &loss.causes).filter(|id| **id != first.id);
-            let causes = [first].into_iter().chain(others.filter_map(of_kind));
-            Some(Cause { text: released::joined(causes), ..first.clone() })
-        }
-        _ => Some(first.clone()),
+    let first = main_cause(symptom(id, scenario, result)?, result)?;
+    if first.explains != Symptom::LostRecords {
+        return Some(first.clone());
     }
+    Some(causes::with_cluster(&Cause { text: parts(first, result).text(), ..first.clone() }, scenario))
+}
+
+/// Returns the content of a cause. That of a loss includes the other causes that the loss needed.
+pub(super) fn parts(cause: &Cause, result: &RunResult) -> CauseParts {
+    let mut parts = result.table.parts(cause);
+    if cause.explains == Symptom::LostRecords {
+        let losses = result.impact.losses.iter().filter(|loss| loss.causes.contains(&cause.id));
+        let needed = losses.max_by_key(|loss| loss.records).into_iter().flat_map(|loss| &loss.causes);
+        let of_kind = |id: &CauseId| causes_of(Symptom::LostRecords, result).find(|other| other.id == *id);
+        for other in needed.filter(|id| **id != cause.id).filter_map(of_kind) {
+            parts.add(result.table.parts(other));
+        }
+    }
+    parts
+}
+
+/// Returns the cause that contributes most to the figure that failed.
+pub(super) fn main_cause(symptom: Symptom, result: &RunResult) -> Option<&Cause> {
+    let all = || causes_of(symptom, result);
+    // A single in-sync replica loses nothing until another replica is elected.
+    let first = all().find(|cause| cause.id != CauseId::SingleInSyncReplica)?;
+    let gate = result.missed_gates().first().map(|(flag, _)| *flag);
+    let main = match (symptom, gate) {
+        // The causes are already in the order of the warnings.
+        (_, Some(FAIL_ON_DEGRADED)) => None,
+        (Symptom::WriteOutage, Some("--min-availability")) => all().min_by_key(|cause| Reverse(cause.duration)),
+        (Symptom::WriteOutage, _) => match result.impact.worst_stall() {
+            Some(stall) if stall.duration() == result.impact.write_outage() => {
+                let of_kind = || all().filter(|cause| stall.causes.first() == Some(&cause.id));
+                of_kind().find(|cause| (stall.from..=stall.until).contains(&cause.at)).or(of_kind().next())
+            }
+            // No producer was running, or a transaction was blocked.
+            _ => all().min_by_key(|cause| Reverse(cause.duration)),
+        },
+        // Commits and mirrors share their symptom with the reads.
+        (Symptom::ConsumerDelay, _) if result.impact.read_outage() > result.impact.consumer_delay() + STALL * 5 => {
+            all().min_by_key(|cause| Reverse(cause.duration))
+        }
+        _ => None,
+    };
+    main.or(Some(first))
+}
+
+fn causes_of(symptom: Symptom, result: &RunResult) -> impl Iterator<Item = &Cause> {
+    // The verdict lists each kind of cause only once, even if it explains several symptoms.
+    let all = result.causes.iter().chain(&result.minor_causes).chain(&result.impact.causes);
+    all.filter(move |cause| cause.explains == symptom)
 }
 
 /// Returns the symptom that the gate or expectation `id` limits.
@@ -99,7 +131,7 @@ pub fn symptom(id: &str, scenario: &Scenario, result: &RunResult) -> Option<Symp
         return symptom_of_gate(id, result);
     }
     if let Some(bound) = FigureBound::all(scenario).into_iter().find(|bound| bound.id() == id) {
-        return Some(symptom_of_figure(bound.figure));
+        return Some(symptom_of_figure(bound.figure, result));
     }
     scenario.cluster_ids().map(|cluster| scenario.seen_from(cluster)).find_map(|one| {
         let id = id.strip_prefix(&format!("{}.", one.cluster_name)).unwrap_or(id);
@@ -171,7 +203,7 @@ fn symptom_of_measure(what: Measure, bound: Bound, result: &RunResult) -> Option
     })
 }
 
-fn symptom_of_figure(figure: Figure) -> Symptom {
+fn symptom_of_figure(figure: Figure, result: &RunResult) -> Symptom {
     match figure {
         Figure::WriteOutage | Figure::SlowWrites | Figure::BlockedSends | Figure::Availability => Symptom::WriteOutage,
         Figure::ReadOutage | Figure::ConsumerDelay | Figure::UnreadRecords | Figure::RereadRecords => {
@@ -180,6 +212,8 @@ fn symptom_of_figure(figure: Figure) -> Symptom {
         Figure::LostRecords => Symptom::LostRecords,
         Figure::SkippedRecords => Symptom::SkippedRecords,
         Figure::Duplicates => Symptom::Duplicates,
+        // The sends of an endless stall have yet to fail.
+        Figure::FailedSends if result.impact.failed_sends() == 0 => Symptom::WriteOutage,
         Figure::FailedSends => Symptom::FailedSends,
         Figure::FailedRebalances => Symptom::FailedRebalances,
         Figure::SplitBrain => Symptom::SplitBrain,

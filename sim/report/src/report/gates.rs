@@ -20,8 +20,8 @@ use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
 use super::answer::{Metrics, Status};
-use super::limits::{FAIL_ON_DEGRADED, Limits, NO_RECORD, above, has_records, missed};
-use super::marks::Mark;
+use super::limits::{FAIL_ON_DEGRADED, Limits, NO_RECORD, excessive_outage, has_records, missed};
+use super::marks::{Mark, open_outages};
 use super::scorecard::MoreMetrics;
 use crate::result::RunResult;
 
@@ -55,6 +55,16 @@ pub struct Gates {
 /// Returns whether the id of a failure is that of a gate, and not of an invariant or expectation.
 pub fn is_gate(id: &str) -> bool {
     id.starts_with("--")
+}
+
+/// Returns the id of a failure as users type it. Files keep the older spelling of three gates.
+pub fn as_typed(id: &str) -> &str {
+    match id {
+        FAIL_ON_DEGRADED => "--deny degraded",
+        FAIL_ON_SPLIT_BRAIN => "--deny split-brain",
+        FAIL_ON_NO_RECOVERY => "--deny not-recovered",
+        _ => id,
+    }
 }
 
 impl From<Limits> for Gates {
@@ -101,7 +111,8 @@ impl Gates {
 
     /// Like [`Limits::exceeded`], for all gates.
     pub fn exceeded(&self, metrics: &Metrics, more: &MoreMetrics) -> Vec<(&'static str, String)> {
-        let mut exceeded = self.limits.exceeded(metrics);
+        let open = open_outages(&more.marks);
+        let mut exceeded = self.limits.exceeded_with(metrics, open.writes);
         if self.fail_on_no_recovery && more.marks.has(Mark::NoRecovery) {
             // Only a loss is graver. An outage follows from it.
             let place = exceeded.iter().take_while(|(flag, _)| *flag == "--max-lost").count();
@@ -110,7 +121,7 @@ impl Gates {
         }
         if let Some(maximum) = self.max_read_outage {
             let outage = more.read_outage();
-            let excess = outage.and_then(|it| above(it, maximum)).map(|it| format!("read outage of {it}"));
+            let excess = outage.and_then(|outage| excessive_outage("read", outage, open.reads, maximum));
             exceeded.extend(missed(
                 "--max-read-outage",
                 &show_span(maximum),

@@ -138,6 +138,7 @@ impl Wording<'_> {
         let cluster = self.deployment.cluster_name(timed.cluster);
         match timed.fault {
             Fault::FailOver { .. } => return format!("an operator failed over to {cluster}"),
+            Fault::DeleteController if cluster.is_empty() => return "an operator deleted /controller".to_owned(),
             Fault::FailBack { .. } => return format!("an operator failed back to {cluster}"),
             _ => {}
         }

@@ -38,6 +38,11 @@ impl Limits {
     /// Returns the numeric limits that a run exceeds, each with its flag and a description. A run that measured nothing
     /// does not meet a limit.
     pub fn exceeded(&self, metrics: &Metrics) -> Vec<(&'static str, String)> {
+        self.exceeded_with(metrics, false)
+    }
+
+    /// Like [`Self::exceeded`], for a run whose write outage may not have ended.
+    pub(super) fn exceeded_with(&self, metrics: &Metrics, is_open: bool) -> Vec<(&'static str, String)> {
         let guests = metrics.guests.as_ref();
         let worst = |field| guests.and_then(|guests| guests.worst(field));
         let has_records = has_records(metrics);
@@ -53,7 +58,7 @@ impl Limits {
             let outage = metrics.outage();
             let of_guests = worst(Field::OutageNs);
             let subject = of_guests.filter(|(_, ns)| *ns == outage.as_ns()).map_or("write", |(metric, _)| metric);
-            let excess = above(outage, maximum).map(|shown| format!("{subject} outage of {shown}"));
+            let excess = excessive_outage(subject, outage, is_open, maximum);
             add("--max-outage", show_span(maximum), excess, (!has_records && of_guests.is_none()).then_some(no_sample));
         }
         if let Some(minimum) = self.min_availability_ppm {
@@ -62,7 +67,11 @@ impl Limits {
                 None => metrics.availability_ppm.map(|it| (it, "writes acknowledged within 1 s".to_owned())),
             };
             let missing = share.is_none().then_some(no_sample);
-            let excess = share.filter(|(it, _)| *it < minimum).map(|(it, what)| format!("{} of {what}", percent(it)));
+            let mut excess =
+                share.filter(|(it, _)| *it < minimum).map(|(it, what)| format!("{} of {what}", percent(it)));
+            if is_open && minimum > 0 {
+                excess = Some("writes never resumed".to_owned());
+            }
             add("--min-availability", faultline_scenario::expect::Unit::Share.show(minimum), excess, missing);
         }
         exceeded
@@ -80,9 +89,17 @@ pub(super) fn has_records(metrics: &Metrics) -> bool {
     metrics.guests.as_ref().map_or(metrics.availability_ppm.is_some(), |guests| guests.sent_records > 0)
 }
 
-/// Formats an outage if it exceeds `maximum`. Rounding must not make the two look equal.
-pub(super) fn above(outage: Span, maximum: Span) -> Option<String> {
-    (outage > maximum).then(|| if about(outage) == about(maximum) { outage.to_string() } else { about(outage) })
+/// Describes an outage if it exceeds `maximum`. One that `is_open` has not ended, and exceeds every finite limit.
+pub(super) fn excessive_outage(subject: &str, outage: Span, is_open: bool, maximum: Span) -> Option<String> {
+    if is_open && maximum < Span::MAX {
+        return Some(format!("{subject}s never resumed"));
+    }
+    if outage <= maximum {
+        return None;
+    }
+    // Rounding must not make the two look equal.
+    let length = if about(outage) == about(maximum) { outage.to_string() } else { about(outage) };
+    Some(format!("{subject} outage of {length}"))
 }
 
 /// Describes a gate that was missed by `excess`, or else because of what was `missing` from the run.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use faultline_analysis::impact::open::OpenOutages;
 use faultline_analysis::timeline::many;
 use serde::{Deserialize, Serialize};
 
@@ -31,18 +32,34 @@ impl Mark {
 
 /// The marks of one or more runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Marks(BTreeSet<Mark>);
+#[serde(transparent)]
+pub struct Marks(BTreeSet<Mark>, #[serde(skip)] OpenOutages);
+
+/// Returns the outages that never ended. They are lasting harm too, but the released [`Mark`] has no variant for them.
+pub fn open_outages(marks: &Marks) -> OpenOutages {
+    marks.1
+}
 
 impl Marks {
     /// Returns the marks of a run with these results.
     pub fn new(lost_records: u64, never_recovered: bool) -> Self {
         let loss = (lost_records > 0).then_some(Mark::DataLoss);
-        Self(loss.into_iter().chain(never_recovered.then_some(Mark::NoRecovery)).collect())
+        Self(loss.into_iter().chain(never_recovered.then_some(Mark::NoRecovery)).collect(), OpenOutages::default())
+    }
+
+    pub(crate) fn with_open(self, open: OpenOutages) -> Self {
+        Self(self.0, open)
     }
 
     /// Returns the marks that any of the runs has.
     pub fn union<'a>(runs: impl IntoIterator<Item = &'a Self>) -> Self {
-        Self(runs.into_iter().flat_map(|marks| &marks.0).copied().collect())
+        let mut all = Self::default();
+        for Self(marks, open) in runs {
+            all.0.extend(marks);
+            all.1.writes |= open.writes;
+            all.1.reads |= open.reads;
+        }
+        all
     }
 
     /// Formats a clause for each mark that occurs, such as `; DATA LOSS in 2 runs`.

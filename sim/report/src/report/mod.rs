@@ -32,6 +32,7 @@ mod rejections;
 pub(crate) mod replica_set;
 pub mod scorecard;
 pub mod split_brain;
+pub mod stated;
 pub mod steps;
 pub mod summary;
 pub mod text;

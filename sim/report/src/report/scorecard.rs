@@ -2,25 +2,65 @@
 
 use std::ops::Deref;
 
-use faultline_analysis::timeline::about;
+use faultline_analysis::impact::open::OpenOutages;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::answer::{Metrics, Status};
-use super::marks::{Mark, Marks};
+use super::marks::{Mark, Marks, open_outages};
+use super::stated;
 
 /// The metrics that [`Metrics`] has no fields for. Results of earlier builds lack them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
+#[serde(from = "Stored", into = "Stored")]
 pub struct MoreMetrics {
     /// The read outage; `None` in the result of an earlier build.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub read_outage_ns: Option<Span>,
     /// Whether a consumer or mirror had anything to read. Otherwise a read outage of zero means nothing.
     pub reads_measured: bool,
     /// Lasting harm.
     pub marks: Marks,
+}
+
+/// The fields of [`MoreMetrics`] in JSON.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Stored {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    read_outage_ns: Option<Span>,
+    reads_measured: bool,
+    marks: Marks,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    open_outages: Vec<Side>,
+}
+
+#[derive(PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Side {
+    Writes,
+    Reads,
+}
+
+impl From<MoreMetrics> for Stored {
+    fn from(MoreMetrics { read_outage_ns, reads_measured, marks }: MoreMetrics) -> Self {
+        let open = open_outages(&marks);
+        let mut open_outages = Vec::new();
+        if open.writes {
+            open_outages.push(Side::Writes);
+        }
+        if open.reads {
+            open_outages.push(Side::Reads);
+        }
+        Self { read_outage_ns, reads_measured, marks, open_outages }
+    }
+}
+
+impl From<Stored> for MoreMetrics {
+    fn from(Stored { read_outage_ns, reads_measured, marks, open_outages }: Stored) -> Self {
+        let [writes, reads] = [Side::Writes, Side::Reads].map(|side| open_outages.contains(&side));
+        Self { read_outage_ns, reads_measured, marks: marks.with_open(OpenOutages { writes, reads }) }
+    }
 }
 
 impl MoreMetrics {
@@ -49,7 +89,7 @@ impl MoreMetrics {
         match self.read_outage() {
             None => "not measured".to_owned(),
             Some(Span::ZERO) => "none".to_owned(),
-            Some(outage) => about(outage),
+            Some(outage) => stated::outage(outage, open_outages(&self.marks).reads),
         }
     }
 
@@ -94,5 +134,6 @@ impl Deref for Scorecard {
 /// Returns a key that orders runs from the least to the most harm to clients.
 pub fn harm(metrics: &Metrics, more: &MoreMetrics) -> impl Ord + use<> {
     let outage = metrics.outage().max(more.read_outage_ns.unwrap_or_default());
-    (metrics.lost_records, metrics.skipped_records, more.marks.has(Mark::NoRecovery), outage)
+    let marks = &more.marks;
+    (metrics.lost_records, metrics.skipped_records, marks.has(Mark::NoRecovery), open_outages(marks), outage)
 }

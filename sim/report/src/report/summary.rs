@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use faultline_analysis::impact::parts::CauseParts;
 use faultline_analysis::impact::{Cause, CauseId, Symptom, WriteStall};
 use faultline_analysis::released::{self, without_state};
 use faultline_analysis::timeline::builder::Line;
@@ -15,13 +16,18 @@ use faultline_types::time::{Instant, Span};
 
 use super::answer::{MAX_PASSING_OUTAGE, Status};
 use super::effects::outage;
+use super::gates::as_typed;
 use super::incidents::{self, Incident};
+use super::limits::FAIL_ON_DEGRADED;
 use super::marks::Mark;
+use super::stated::StatedLimit;
 use super::verdict::{self, rows};
 use super::{applications, causes, failure, numbers, violations};
 use crate::plan::Plan;
 use crate::rerun::allowance::LOSSES_BY_SETTINGS;
-use crate::result::{Finding, Kind, RunResult};
+use crate::result::{
+    ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, RunResult, failed_symptom, open_outages,
+};
 
 /// Most incidents in a sentence, and in the list of faults. The others are counted.
 const MAX_BLAMED: usize = 2;
@@ -91,7 +97,7 @@ impl<'a> Summary<'a> {
                     _ if lead.clause.contains(", ") || lead.clause.contains("; ") => ". That was when ",
                     _ => " when ",
                 };
-                format!("{loss}{}{}", lead.clause, self.blamed(conjunction, self.cause(result).as_ref()))
+                format!("{loss}{}{}", lead.clause, self.blamed(conjunction, result))
             }
         };
         let marks = result.scorecard().more.marks;
@@ -124,6 +130,7 @@ impl<'a> Summary<'a> {
                 // It leads the findings if it lasted far longer than any stall.
                 Kind::MetadataStall => index == 0,
                 Kind::ConsumerDelay | Kind::CommitOutage => outlasts_writes,
+                ENDLESS_READ_OUTAGE => !has(result, Kind::UnreadRecords) && !open_outages(result).writes,
                 Kind::SplitBrain | Kind::MirrorLag => true,
                 Kind::NoOutage => !covered.contains(&Kind::Availability) && !has(result, Kind::Stopped),
                 Kind::NotRecovered => !result.scorecard().more.marks.has(Mark::NoRecovery),
@@ -163,6 +170,11 @@ impl<'a> Summary<'a> {
         }
         let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
         rows(&mut out, "Allowed", allowed);
+        // The missed limits are above, with their figures.
+        let met = StatedLimit::all(result)
+            .into_iter()
+            .filter(|limit| limit.met != Some(false) || limit.gate == as_typed(FAIL_ON_DEGRADED));
+        rows(&mut out, "Limits", met.map(|limit| limit.text()));
         out
     }
 
@@ -178,11 +190,16 @@ impl<'a> Summary<'a> {
         let mut sentences = Vec::new();
         let cause = self.cause(result);
         if let Some(cause) = cause.as_ref().filter(|cause| cause.id != CauseId::KnownDefect || result.bugs.is_empty()) {
-            sentences.push(plain(cause));
+            sentences.push(self.plain(cause, result));
             if self.names_one_of_several_producers(cause, result) {
                 sentences.push("Other producers stalled too.".to_owned());
             }
             sentences.extend(aftermath(cause, result).map(str::to_owned));
+            // A stall fails sends only together with a timeout.
+            if cause.explains == Symptom::WriteOutage && failed_symptom(result) == Some(Symptom::FailedSends) {
+                sentences
+                    .extend(failure::main_cause(Symptom::FailedSends, result).map(|cause| self.plain(cause, result)));
+            }
         }
         let needs_mechanism = sentences.is_empty();
         for bug in BTreeSet::from_iter(&result.bugs) {
@@ -192,10 +209,10 @@ impl<'a> Summary<'a> {
 
         // The violation then does not explain the loss, and no upgrade would prevent it.
         if self.lead(result).symptom == Some(Symptom::Violation)
-            && let Some(loss) = failure::cause("--max-lost", &self.plan.scenario, result)
+            && let Some(loss) = failure::main_cause(Symptom::LostRecords, result)
             && LOSSES_BY_SETTINGS.contains(&loss.id)
         {
-            lines.push(format!("The loss has another cause: {}", plain(&loss)));
+            lines.push(format!("The loss has another cause: {}", self.plain(loss, result)));
         }
         lines
     }
@@ -214,7 +231,10 @@ impl<'a> Summary<'a> {
             };
             fixes.retain(|fix| cause.fix.as_ref() == Some(fix) || result.fixes.contains(fix) || is_of_bug(fix));
         }
-        let fix = fixes.first().map(|fix| if result.fixes.contains(fix) { brief(fix) } else { fix.clone() });
+        let fix = match fixes.into_iter().next() {
+            Some(advice) if !result.fixes.contains(&advice) => Some(advice),
+            tested => result.first_fix.clone().or(tested),
+        };
         rows(&mut out, "Fix", fix);
         out + &applications::text(&result.impact, false)
     }
@@ -246,7 +266,9 @@ impl<'a> Summary<'a> {
         let first = &result.findings()[0];
         let violation = violations::in_order(&self.finished.judgement).first().map(|(report, _)| report.law);
         let of_violation = Vec::from_iter(violation.map(|_| Kind::Invariant));
-        if let Some(loss) = result.findings().iter().find(|finding| finding.kind == Kind::LostRecords) {
+        let failed = failed_symptom(result).filter(|symptom| *symptom != Symptom::LostRecords);
+        let loss = result.findings().iter().find(|finding| finding.kind == Kind::LostRecords);
+        if let (Some(loss), None) = (loss, failed) {
             let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
             let mut lead = Lead {
                 clause: self.loss_with_failover(result).unwrap_or_else(|| loss.text.clone()),
@@ -276,10 +298,7 @@ impl<'a> Summary<'a> {
         if is_about_writes && let Some(writes) = writes(result) {
             return writes;
         }
-        let symptom = match &self.finished.outcome.violation {
-            Some(missed) if fails(first) => failure::symptom(&missed.law, &self.plan.scenario, result),
-            _ => causes::symptom(first, &result.impact, result.findings()),
-        };
+        let symptom = failed_symptom(result).or_else(|| causes::symptom(first, &result.impact, result.findings()));
         let symptom = match first.kind {
             Kind::AbortedTransactions | Kind::UnknownTransactions => Some(Symptom::FailedTransactions),
             _ => symptom,
@@ -287,7 +306,14 @@ impl<'a> Summary<'a> {
         // Sends fail because of a stall, whose cause leads to the fault.
         let is_of_stall = symptom == Some(Symptom::FailedSends) && result.impact.worst_stall().is_some();
         let symptom = if is_of_stall { Some(Symptom::WriteOutage) } else { symptom };
-        Lead { clause: first.text.clone(), covers: vec![first.kind], symptom }
+        match loss {
+            // The mark needs its own sentence, or the missed limit would read as the loss.
+            Some(loss) => {
+                let clause = format!("{}. {}", loss.text, self.capitalised(&first.text));
+                Lead { clause, covers: vec![first.kind, loss.kind], symptom }
+            }
+            None => Lead { clause: first.text.clone(), covers: vec![first.kind], symptom },
+        }
     }
 
     /// Describes the records that a mirror's source lost, together with the failover that made up for some of them.
@@ -308,7 +334,7 @@ impl<'a> Summary<'a> {
     }
 
     /// Returns the symptom that the headline states.
-    pub(crate) fn symptom(&self, result: &RunResult) -> Option<Symptom> {
+    pub fn symptom(&self, result: &RunResult) -> Option<Symptom> {
         self.lead(result).symptom
     }
 
@@ -316,7 +342,7 @@ impl<'a> Summary<'a> {
     pub(crate) fn cause(&self, result: &RunResult) -> Option<Cause> {
         let lead = self.lead(result);
         if lead.symptom == Some(Symptom::LostRecords) {
-            return failure::cause("--max-lost", &self.plan.scenario, result);
+            return failure::main_cause(Symptom::LostRecords, result).cloned();
         }
         if lead.covers == [Kind::NoOutage] || is_premise(lead.covers[0]) {
             return None;
@@ -329,24 +355,34 @@ impl<'a> Summary<'a> {
         all.find(|cause| Some(cause.explains) == lead.symptom).or(result.causes.first()).cloned()
     }
 
+    /// Formats a cause for the first block.
+    fn plain(&self, cause: &Cause, result: &RunResult) -> String {
+        let parts = failure::parts(cause, result);
+        match self.plan.scenario.name_of_cluster(cause.cluster).filter(|name| !name.is_empty()) {
+            // The whole path shows whether a client or a mirror waited.
+            Some(cluster) if result.table.has(cause) => parts.after(&format!("{cluster}:")).condition,
+            _ => shortened(cause, &parts),
+        }
+    }
+
     /// Returns whether a cause is about one producer, although another stalled for about as long.
     fn names_one_of_several_producers(&self, cause: &Cause, result: &RunResult) -> bool {
         let Some(worst) = result.impact.worst_stall().filter(|_| cause.explains == Symptom::WriteOutage) else {
             return false;
         };
-        let is_named = plain(cause).contains(self.plan.scenario.deployment().name(worst.producer));
+        let is_named = self.plain(cause, result).contains(self.plan.scenario.deployment().name(worst.producer));
         let mut others = result.impact.write_stalls.iter().filter(|stall| stall.producer != worst.producer);
         is_named && others.any(|stall| overlap(stall, worst) && stall.duration() * 2 >= worst.duration())
     }
 
-    /// Returns a clause on the incidents that a cause blames, after a conjunction; empty if it blames none.
-    fn blamed(&self, conjunction: &str, cause: Option<&Cause>) -> String {
-        let Some(parts) = cause.map(|cause| released::parts(&cause.text)) else { return String::new() };
+    /// Returns a clause on the incidents that the main cause blames, after a conjunction; empty if it blames none.
+    fn blamed(&self, conjunction: &str, result: &RunResult) -> String {
+        let Some(parts) = self.cause(result).map(|cause| failure::parts(&cause, result)) else { return String::new() };
         let with = |faults: &[FaultId]| {
             Vec::from_iter(self.incidents.iter().filter(|incident| incident.ids.iter().any(|id| faults.contains(id))))
         };
-        let main = with(&parts.faults);
-        let all = with(&[parts.faults, parts.other_faults].concat());
+        let main = with(&Vec::from_iter(parts.faults.keys().copied()));
+        let all = with(&Vec::from_iter(parts.blamed()));
         // The first fault began the stall, and the main one held it up longest.
         let mut named = all.clone();
         named.sort_by_key(|incident| incident.began != all[0].began && main.iter().all(|it| it.ids != incident.ids));
@@ -434,10 +470,11 @@ fn writes(result: &RunResult) -> Option<Lead> {
         1 => format!("writes to {}", result.topics.partition(worst.partition)),
         count => format!("writes to {} of {}", grouped(count as u64), many(all as u64, "partition")),
     };
-    let mut clause = match !worst.resumed && result.scorecard().more.marks.has(Mark::NoRecovery) {
-        true => format!("{subject} never resumed"),
-        false => format!("{subject} stalled for up to {}", outage(worst.duration())),
-    };
+    let mut clause =
+        match !worst.resumed && (open_outages(result).writes || result.scorecard().more.marks.has(Mark::NoRecovery)) {
+            true => format!("{subject} never resumed"),
+            false => format!("{subject} stalled for up to {}", outage(worst.duration())),
+        };
     let is_other = |stall: &&WriteStall| overlaps(stall) && !partitions.contains(&stall.partition);
     let others = impact.write_stalls.iter().filter(is_other).map(WriteStall::duration).max();
     if let Some(others) = others.filter(|length| *length >= NOTABLE_STALL && subject != "writes") {
@@ -446,7 +483,10 @@ fn writes(result: &RunResult) -> Option<Lead> {
     if impact.failed_sends() > 0 {
         clause += &format!(" and {} failed", many(impact.failed_sends(), "send"));
     }
-    let covers = vec![Kind::WriteOutage, Kind::FailedSends, Kind::BlockedSends];
+    let mut covers = vec![Kind::WriteOutage, Kind::FailedSends, Kind::BlockedSends];
+    if !worst.resumed {
+        covers.push(ENDLESS_WRITE_OUTAGE);
+    }
     Some(Lead { clause, covers, symptom: Some(Symptom::WriteOutage) })
 }
 
@@ -487,8 +527,8 @@ fn more_faults(count: usize) -> String {
 }
 
 /// Returns a cause without its faults, which the headline names, and with only as much of its path as it needs.
-fn plain(cause: &Cause) -> String {
-    let parts = released::parts(&cause.text);
+fn shortened(cause: &Cause, parts: &CauseParts) -> String {
+    let Some(path) = &parts.path else { return parts.condition.clone() };
     let path = match cause.id {
         // The condition names who waited for whom.
         CauseId::NoQuorum
@@ -504,18 +544,10 @@ fn plain(cause: &Cause) -> String {
             String::new()
         }
         // The condition is about one partition.
-        CauseId::MinIsr | CauseId::NoReplica | CauseId::NoIsrCandidate => released::shortened(parts.path, true),
-        _ => released::shortened(parts.path, false),
+        CauseId::MinIsr | CauseId::NoReplica | CauseId::NoIsrCandidate => path.short(true),
+        _ => path.short(false),
     };
     format!("{path} {}", parts.condition).trim().to_owned()
-}
-
-/// Shortens a tested fix to its instruction and its first gain.
-fn brief(fix: &str) -> String {
-    let (fix, price) = fix.split_once(" Price: ").map_or((fix, ""), |(fix, _)| (fix, ", at a price (-v)"));
-    let Some((instruction, rerun)) = fix.split_once(" Rerun") else { return fix.to_owned() };
-    let gains = rerun.rsplit_once(": ").map_or(rerun, |(_, gains)| gains).trim_end_matches('.');
-    format!("{instruction} Rerun: {}{price}.", without_state(gains, ", "))
 }
 
 /// Returns what else prolonged the longest stall.

@@ -14,6 +14,7 @@ use faultline_scenario::expect::Severity;
 use faultline_types::guest::{CLIENTS_FINISH, INVARIANT_PREFIX, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY};
 
 use super::answer::Status;
+use super::stated::StatedLimit;
 use super::{applications, steps, violations};
 use crate::result::RunResult;
 
@@ -61,6 +62,7 @@ pub fn finding_rows(result: &RunResult, results: &CheckResults, skipped: usize) 
         }
     }
     rows(&mut out, "Impact", result.statements().skip(skipped).map(|(_, text)| text.to_owned()));
+    rows(&mut out, "Limits", StatedLimit::all(result).iter().map(StatedLimit::text));
     out
 }
 

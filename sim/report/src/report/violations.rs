@@ -2,6 +2,7 @@
 
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
 use faultline_analysis::timeline::topics::TopicNames;
+use faultline_analysis::verdict::checker::CheckResults;
 pub(crate) use faultline_analysis::verdict::checker::in_order;
 use faultline_analysis::verdict::expectations::Met;
 use faultline_invariants::InvariantReport;
@@ -10,8 +11,10 @@ use faultline_scenario::Scenario;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::time::Instant;
 
+use super::answer::Status;
+use super::stated::StatedLimit;
 use super::text::moment;
-use crate::result::{Finding, Kind};
+use crate::result::{ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind};
 
 /// Maximum number of candidate bugs to name; the rest are counted.
 const MAX_DEFECTS: usize = 3;
@@ -63,6 +66,32 @@ pub(crate) fn findings(finished: &Finished, topics: &TopicNames) -> Vec<Finding>
         .chain(of_guests)
         .chain(results.expectations.iter().filter(|met| !met.met).map(expectation))
         .collect()
+}
+
+/// Words the expectations that stand for `--deny ID` like gates, and returns their results.
+pub(crate) fn name_denied(results: &CheckResults, findings: &mut [Finding]) -> Vec<StatedLimit> {
+    let mut places = Vec::from_iter((0..findings.len()).filter(|index| findings[*index].kind == Kind::Expectation));
+    let mut denied = Vec::new();
+    for check in &results.expectations {
+        // Each unmet expectation has one finding, in the same order.
+        let place = if check.met { None } else { Some(places.remove(0)) };
+        let Some(kind) = Kind::ALL.iter().find(|kind| check.name.strip_prefix("checks.") == Some(kind.id())) else {
+            continue;
+        };
+        let gate = format!("--deny {}", kind.id());
+        let text_of = |kind| findings.iter().find(|finding| finding.kind == kind).map(|finding| finding.text.clone());
+        let effect = [*kind, ENDLESS_WRITE_OUTAGE, ENDLESS_READ_OUTAGE].into_iter().find_map(text_of);
+        let measured = match (place, effect) {
+            (None, _) => "no such finding".to_owned(),
+            (Some(place), Some(effect)) if findings[place].status == Status::Fail => {
+                findings[place].text = format!("{effect} (limit: {gate})");
+                effect
+            }
+            (Some(_), _) => check.what.clone(),
+        };
+        denied.push(StatedLimit { gate, measured, met: Some(check.met) });
+    }
+    denied
 }
 
 /// Returns the causes of the first violation and of a failure to recover.

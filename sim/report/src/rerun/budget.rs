@@ -39,7 +39,7 @@ impl Untested {
 
 impl Budget {
     /// For the fixes of an ordinary report. The default scenario has about 800,000 events.
-    pub const QUICK: Self = Self { runs: 12, events: 2_500_000 };
+    pub const QUICK: Self = Self { runs: 20, events: 2_500_000 };
     /// For known bugs, and for the fixes of `sim explain`.
     pub const THOROUGH: Self = Self { runs: 48, events: 50_000_000 };
 

@@ -55,24 +55,31 @@ const READS: Option<Span> = Some(MAX_PASSING_READ_OUTAGE);
 const ANY: Option<Span> = None;
 
 macro_rules! kinds {
-    ($($(#[doc = $doc:literal])+ $kind:ident = $id:literal, $status:ident, $limit:ident $(, $symptom:ident)?;)*) => {
+    ($($(#[doc = $doc:literal])+ $kind:ident = $id:literal, $status:ident, $limit:ident $(, $symptom:ident)?;)*
+     @newer $($(#[doc = $new_doc:literal])+ $new:ident = $new_id:literal, $new_symptom:ident;)*) => {
+        $($(#[doc = $new_doc])+ pub(crate) const $new: Kind = Kind::Other($new_id);)*
+
         /// The kind of a finding.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Kind {
             $($(#[doc = $doc])+ $kind,)*
-            /// An effect that a user of the library has added to an `Answer`.
+            /// A kind that is newer than this released enum, or one that a user of the library has added to an `Answer`.
             Other(&'static str),
         }
 
         impl Kind {
-            /// All kinds but [`Self::Other`].
-            pub const ALL: &[Self] = &[$(Self::$kind),*];
+            /// All kinds that Faultline reports.
+            pub const ALL: &[Self] = &[$(Self::$kind,)* $($new),*];
 
             fn row(self) -> Row {
                 match self {
                     $(Self::$kind => {
                         let symptom = None$(.or(Some(Symptom::$symptom)))?;
                         Row { id: $id, text: concat!($($doc),+), status: $status, limit: $limit, symptom }
+                    })*
+                    $($new => {
+                        let symptom = Some(Symptom::$new_symptom);
+                        Row { id: $new_id, text: concat!($($new_doc),+), status: Degraded, limit: ANY, symptom }
                     })*
                     Self::Other(id) => Row { id, text: "", status: Pass, limit: ANY, symptom: None },
                 }
@@ -242,6 +249,15 @@ kinds! {
     StepsDone = "steps-done", Pass, ANY;
     /// The cluster recovered.
     Recovered = "recovered", Pass, ANY;
+
+    // `Kind` is released and cannot grow, so newer warnings are constants.
+    @newer
+    /// A write outage had not ended when the run did, so it meets no limit.
+    ENDLESS_WRITE_OUTAGE = "endless-write-outage", WriteOutage;
+    /// A read outage had not ended when the run did, so it meets no limit.
+    ENDLESS_READ_OUTAGE = "endless-read-outage", ConsumerDelay;
+    /// A wrong clock made retention delete records before their time.
+    EARLY_DELETION = "early-deletion", LostRecords;
 }
 
 impl Kind {

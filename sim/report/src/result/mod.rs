@@ -11,9 +11,11 @@ use std::ops::ControlFlow;
 
 use faultline_analysis::impact::bounds::has_reads;
 use faultline_analysis::impact::consumption::{Consumption, MirrorProgress};
+use faultline_analysis::impact::open::{OpenOutages, WorkloadEnd};
+use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::served::Review;
 use faultline_analysis::impact::slow::SlowWrites;
-use faultline_analysis::impact::{Cause, Impact, Recorder, untested_faults};
+use faultline_analysis::impact::{Cause, Impact, Recorder, Symptom, deleted_early, finish_with_table, untested_faults};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_run::run::{Finished, Run};
@@ -21,6 +23,7 @@ use faultline_scenario::Scenario;
 use faultline_types::defect::Defect;
 use faultline_types::time::Span;
 
+pub(crate) use self::finding::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE};
 pub use self::finding::{Finding, Kind};
 use self::verdict::{Evidence, Verdict};
 use crate::report::answer::{Metrics, NamedCause, Status, not_simulated};
@@ -28,6 +31,7 @@ use crate::report::failover::Failover;
 use crate::report::gates::Gates;
 use crate::report::guest_metrics::GuestMetrics;
 use crate::report::scorecard::{MoreMetrics, Scorecard};
+use crate::report::stated::StatedLimit;
 use crate::report::transactions::TransactionMetrics;
 use crate::report::{applications, causes, effects, failure, violations};
 use crate::rerun::allowance::KnownBug;
@@ -61,6 +65,14 @@ pub struct RunResult {
     pub topics: TopicNames,
     /// The metrics of the guests, if there are any.
     pub guests: Option<GuestMetrics>,
+    /// The paths, conditions and faults of the causes.
+    pub(crate) table: CauseTable,
+    /// The line under `Fix` in the first block, once the adviser has run.
+    pub(crate) first_fix: Option<String>,
+    /// The denied findings, which the scenario checks as expectations.
+    pub(crate) denied: Vec<StatedLimit>,
+    /// The symptom that the first missed expectation limits.
+    unexpected: Option<Symptom>,
     /// The findings before any gate is applied.
     measured: Vec<Finding>,
     gates: Gates,
@@ -76,7 +88,11 @@ impl RunResult {
         let slow = SlowWrites::longest(&recorder);
         let slow_partition = SlowWrites::longest_of_partition(&recorder);
         let (misses, hits) = untested_faults(&recorder);
-        let impact = recorder.finish(finished.outcome.ended, &finished.judgement, &finished.clusters);
+        let (workload_end, deleted) = (WorkloadEnd::of(&recorder), deleted_early(&recorder));
+        let (impact, table) =
+            finish_with_table(recorder, finished.outcome.ended, &finished.judgement, &finished.clusters);
+        let open =
+            OpenOutages::of(&impact, workload_end, finished.outcome.ended, finished.judgement.recovery.is_some());
         let topics = TopicNames::of(scenario).with_results(&finished.clusters, &finished.mirrors);
 
         let mut findings = violations::findings(finished, &topics);
@@ -84,6 +100,8 @@ impl RunResult {
         if findings.iter().all(|finding| finding.kind != Kind::SlowWrites) {
             findings.extend(slow_partition.and_then(|slow| effects::slow_partition(scenario, slow, &impact, &topics)));
         }
+        effects::add_lasting_harm(open, deleted, &mut findings);
+        let denied = violations::name_denied(&finished.judgement, &mut findings);
         applications::add_findings(&review, &mut findings);
         findings.sort_by_key(|finding| Reverse(finding.status));
 
@@ -98,6 +116,8 @@ impl RunResult {
             not_simulated: not_simulated(scenario),
             mirrors: consumption.mirrors,
             review,
+            denied,
+            table,
             topics,
             ..Self::of_findings(findings, impact, finished.judgement.recovery, guests)
         };
@@ -105,7 +125,8 @@ impl RunResult {
             result.add_untested_faults(misses, hits);
         }
         let failed = finished.outcome.violation.as_ref();
-        if let Some(symptom) = failed.and_then(|it| failure::symptom(&it.law, scenario, &result)) {
+        result.unexpected = failed.and_then(|it| failure::symptom(&it.law, scenario, &result));
+        if let Some(symptom) = result.unexpected {
             causes::lead_with(&mut result, symptom);
         }
         result
@@ -134,6 +155,10 @@ impl RunResult {
             review: Review::default(),
             topics: TopicNames::default(),
             guests,
+            table: CauseTable::default(),
+            first_fix: None,
+            denied: Vec::new(),
+            unexpected: None,
             measured,
             gates,
             allowed_bugs: Vec::new(),
@@ -198,10 +223,7 @@ impl RunResult {
         self.gates = *gates;
         self.judge();
 
-        if !had_failed
-            && self.status() == Status::Fail
-            && let Some(symptom) = failure::symptom_of_gate(self.missed_gates()[0].0, self)
-        {
+        if !had_failed && let Some(symptom) = failed_symptom(self) {
             causes::lead_with(self, symptom);
         }
     }
@@ -265,6 +287,26 @@ impl RunResult {
         let evidence = evidence(&self.measured, &self.impact, self.recovery, self.guests.clone());
         self.verdict = Verdict::of(&Evidence { lags: &self.review.lags, ..evidence }, &self.gates, &self.allowed_bugs);
     }
+}
+
+/// Returns the symptom of the gate or expectation that decides the status. The headline, the first cause, the story and
+/// the fix are all about it.
+pub fn failed_symptom(result: &RunResult) -> Option<Symptom> {
+    match result.findings()[0].kind {
+        Kind::Expectation => result.unexpected,
+        Kind::Limit => failure::symptom_of_gate(result.missed_gates().first()?.0, result),
+        _ => None,
+    }
+}
+
+/// Returns the outages that had not ended when the run did.
+pub fn open_outages(result: &RunResult) -> OpenOutages {
+    crate::report::marks::open_outages(&result.verdict.figures.more.marks)
+}
+
+/// Sets the short form of the first tested fix, or the statement that there is none.
+pub fn set_first_fix(result: &mut RunResult, text: Option<String>) {
+    result.first_fix = text;
 }
 
 fn evidence<'a>(

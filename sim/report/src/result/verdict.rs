@@ -2,11 +2,12 @@
 
 use std::cmp::Reverse;
 
+use faultline_analysis::impact::open::OpenOutages;
 use faultline_analysis::impact::served::GroupLag;
 use faultline_analysis::timeline::many;
 use faultline_scenario::units::show_span;
 
-use super::{Finding, Kind};
+use super::{ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind};
 use crate::report::answer::Status;
 use crate::report::gates::{FAIL_ON_SPLIT_BRAIN, Gates};
 use crate::report::limits::{FAIL_ON_DEGRADED, missed};
@@ -69,7 +70,9 @@ impl Verdict {
         // A run that was cut short does not show whether the cluster would recover.
         let is_cut_short = self.findings.iter().any(|it| matches!(it.kind, Kind::Stopped | Kind::IncompleteHistory));
         let never_recovered = !metrics.recovered && metrics.status != Status::Pass && !is_cut_short;
-        more.marks = Marks::new(metrics.lost_records, never_recovered);
+        let has = |kind| self.findings.iter().any(|finding| finding.kind == kind);
+        let open = OpenOutages { writes: has(ENDLESS_WRITE_OUTAGE), reads: has(ENDLESS_READ_OUTAGE) };
+        more.marks = Marks::new(metrics.lost_records, never_recovered).with_open(open);
         // Every format prints the headline, so none can omit the marks.
         metrics.headline = more.marks.before(&headline);
     }
@@ -200,6 +203,23 @@ mod tests {
             let mut run = evidence(&all);
             run.figures.metrics.recovered = false;
             assert_eq!(first_line(&run, &Gates::default(), &[]), "FAIL invariant");
+        }
+    }
+
+    #[test]
+    fn an_outage_that_has_not_ended_meets_no_limit_even_after_it_was_stored() {
+        let hour = Some(Span::from_secs(3_600));
+        let gates = limits(Limits { max_outage: hour, min_availability_ppm: Some(1), ..Limits::default() });
+        let gates = Gates { max_read_outage: hour, ..gates };
+        for (kind, flags) in [
+            (ENDLESS_WRITE_OUTAGE, &["--max-outage", "--min-availability"][..]),
+            (ENDLESS_READ_OUTAGE, &["--max-read-outage"]),
+            (Kind::WriteOutage, &[]),
+        ] {
+            let Verdict { missed, figures, .. } = Verdict::of(&evidence(&findings([kind])), &gates, &[]);
+            assert_eq!(Vec::from_iter(missed.iter().map(|(flag, _)| *flag)), flags);
+            let stored = serde_json::from_value(json!(figures.more)).unwrap();
+            assert_eq!(gates.exceeded(&figures.metrics, &stored), missed);
         }
     }
 

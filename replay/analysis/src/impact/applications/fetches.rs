@@ -10,7 +10,8 @@ use faultline_types::time::Instant;
 
 use super::commits::Commits;
 use super::{Sampling, Session, received};
-use crate::impact::cause::{Cause, Symptom};
+use crate::impact::cause::Symptom;
+use crate::impact::parts::TypedCause;
 use crate::impact::stall::{self, Samples};
 use crate::impact::state::State;
 use crate::impact::{ReadStall, Reader, STALL};
@@ -191,7 +192,7 @@ impl Fetches {
     }
 
     /// Returns the stalls and their causes. A wait for a record that was lost does not count.
-    pub(super) fn finish(&mut self, losses: &Losses, state: &State) -> (Vec<ReadStall>, Vec<Cause>) {
+    pub(super) fn finish(&mut self, losses: &Losses, state: &State) -> (Vec<ReadStall>, Vec<TypedCause>) {
         let mut stalls = std::mem::take(&mut self.stalls);
         stalls.retain(|(stall, (offset, value), _)| losses.holds(stall.partition, *offset, *value));
         let causes = stall::causes(stalls.iter().map(|(.., samples)| samples), Symptom::ConsumerDelay, state);

@@ -24,12 +24,13 @@ use serde::Serialize;
 use self::commits::Commits;
 use self::fetches::Fetches;
 pub(super) use self::session::{Sampling, Session};
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::{Chain, Diagnosis};
 use super::served::Review;
 use super::stall::Samples;
 use super::state::State;
 use super::{Impact, ReadStall, Reader, Skip, WriteStall, reads};
+use crate::impact::parts::TypedCause;
 use crate::verdict::losses::Losses;
 
 /// Errors that a healthy cluster returns while a group or a producer starts. They count only from the first fault on.
@@ -232,7 +233,13 @@ impl Applications {
     }
 
     /// Adds the clients, read stalls and skips to `impact`, which must have the write stalls. Returns their causes.
-    pub(super) fn finish(&mut self, now: Instant, losses: &Losses, state: &State, impact: &mut Impact) -> Vec<Cause> {
+    pub(super) fn finish(
+        &mut self,
+        now: Instant,
+        losses: &Losses,
+        state: &State,
+        impact: &mut Impact,
+    ) -> Vec<TypedCause> {
         let mut causes = Vec::new();
         if let Some(session) = &self.session {
             let (silent, their_causes) = session.read_stalls(losses, state);
@@ -353,7 +360,7 @@ pub(super) fn received(what: &Observation) -> Option<(TopicPartition, u64, &[Val
 }
 
 impl Tally {
-    fn causes(&self, name: &str, now: Instant) -> Vec<Cause> {
+    fn causes(&self, name: &str, now: Instant) -> Vec<TypedCause> {
         let mut causes = Vec::new();
         for error in &self.send_errors {
             let cause = failed_send_cause(name, *error, now);
@@ -363,7 +370,7 @@ impl Tally {
         }
         if self.impact.duplicates > 0 && self.lacks_idempotence {
             let text = format!("{name} is not idempotent, and retried records that the leader had already appended.");
-            let cause = Cause::new(CauseId::NoIdempotence, Symptom::Duplicates, now, text);
+            let cause = TypedCause::new(CauseId::NoIdempotence, Symptom::Duplicates, now, text);
             causes.push(cause);
         }
         causes
@@ -371,7 +378,7 @@ impl Tally {
 }
 
 /// Explains the sends of client `name` whose last attempt failed with `error`.
-fn failed_send_cause(name: &str, error: ErrorCode, now: Instant) -> Cause {
+fn failed_send_cause(name: &str, error: ErrorCode, now: Instant) -> TypedCause {
     let code = error.name();
     let text = match error {
         ErrorCode::InvalidRecord => {
@@ -392,11 +399,11 @@ fn failed_send_cause(name: &str, error: ErrorCode, now: Instant) -> Cause {
             let text = format!(
                 "{name} stopped retrying before its records were acknowledged: it timed out, or the session ended."
             );
-            return Cause::new(CauseId::DeliveryTimeout, Symptom::FailedSends, now, text).with_fix(
+            return TypedCause::new(CauseId::DeliveryTimeout, Symptom::FailedSends, now, text).with_fix(
                 "Set delivery.timeout.ms (message.timeout.ms in librdkafka) above the longest stall, leave retries \
                  unlimited, and flush the producer before exiting.",
             );
         }
     };
-    Cause::new(CauseId::SendError, Symptom::FailedSends, now, text)
+    TypedCause::new(CauseId::SendError, Symptom::FailedSends, now, text)
 }

@@ -6,7 +6,8 @@ use faultline_types::id::{FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::time::Instant;
 
 use super::{Premise, Reason};
-use crate::impact::cause::{Cause, CauseId, Symptom};
+use crate::impact::cause::{CauseId, Symptom};
+use crate::impact::parts::{CauseParts, Path, TypedCause};
 use crate::impact::state::State;
 use crate::impact::wording::quorum_name;
 
@@ -138,47 +139,51 @@ impl Chain {
         self.reason.id()
     }
 
-    pub(in crate::impact) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> Cause {
-        Cause { text: self.text(&state.as_of(at)), ..self.reason.cause(explains, at, state) }
+    pub(in crate::impact) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> TypedCause {
+        TypedCause { parts: self.parts(&state.as_of(at)), ..self.reason.cause(explains, at, state) }
     }
 
-    /// Returns sentences on the hops, the condition and the faults.
-    pub(in crate::impact) fn text(&self, state: &State) -> String {
-        let faults = state.faults.sentence(&self.faults).filter(|_| self.is_known());
-        let sentences = [self.path(state), Some(self.reason.text(state)), faults];
-        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    /// Returns the hops, the condition and the faults, with their names in this run.
+    pub(in crate::impact) fn parts(&self, state: &State) -> CauseParts {
+        let mut parts = self.reason.parts(state);
+        if self.is_known() {
+            parts.faults.extend(state.faults.described(&mut self.faults.iter().copied()));
+        }
+        CauseParts { path: self.path(state), ..parts }
     }
 
-    fn path(&self, state: &State) -> Option<String> {
-        let partition = |id| state.topics.partition(id);
-        let mut text = match self.subject? {
+    fn path(&self, state: &State) -> Option<Path> {
+        let place = |preposition, id| Some((id, format!("{preposition} {}", state.topics.partition(id))));
+        let name = |process| state.name(process).to_owned();
+        let (requests, client, partition) = match self.subject? {
             Subject::Writes(client, id) if id.topic == Topic::CONSUMER_OFFSETS => {
                 // A real client may also be waiting to join its group, with nothing to commit yet.
                 let requests = if state.is_application(client) { "Group requests" } else { "Commits" };
-                format!("{requests} of {} to {}", state.name(client), partition(id))
+                (requests, name(client), place("to", id))
             }
-            Subject::Writes(client, id) => format!("Writes of {} to {}", state.name(client), partition(id)),
-            Subject::Tasks(worker) => format!("The tasks of {}", state.name(worker)),
+            Subject::Writes(client, id) => ("Writes", name(client), place("to", id)),
+            Subject::Tasks(worker) => ("The tasks", name(worker), None),
             Subject::Reads(client, id) => match (state.group_of(client), self.hops.last()) {
                 // The partition may belong to another member, or to none.
-                (Some(group), Some(Hop::Coordinator(_))) => format!("Reads of group {group} from {}", partition(id)),
-                _ => format!("Reads of {} from {}", state.name(client), partition(id)),
+                (Some(group), Some(Hop::Coordinator(_))) => ("Reads", format!("group {group}"), place("from", id)),
+                _ => ("Reads", name(client), place("from", id)),
             },
         };
-        for (index, hop) in self.hops.iter().rev().enumerate() {
-            text += match hop {
-                _ if index == 0 => " waited for ",
-                Hop::Follower(_) => ", whose high watermark waited for ",
-                Hop::IsrChange => ", and for ",
-                _ => ", which waited for ",
-            };
-            text += &hop.text(state);
-        }
-        Some(text + if self.hops.is_empty() { " stalled." } else { "." })
+        let hops = self.hops.iter().rev().map(|hop| (hop.conjunction(), hop.text(state))).collect();
+        Some(Path { requests, client, partition, hops })
     }
 }
 
 impl Hop {
+    /// Returns the words that join it to the previous hop.
+    fn conjunction(self) -> &'static str {
+        match self {
+            Self::Follower(_) => "whose high watermark waited for",
+            Self::IsrChange => "and for",
+            _ => "which waited for",
+        }
+    }
+
     fn text(self, state: &State) -> String {
         let partition = |id| state.topics.partition(id);
         match self {

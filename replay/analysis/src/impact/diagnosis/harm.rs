@@ -36,6 +36,8 @@ pub(in crate::impact) enum Harm {
     Cpu(ProcessId),
     Disk(ProcessId),
     FailedDir(ProcessId),
+    /// DNS gives its host a wrong answer.
+    WrongNames(ProcessId),
 }
 
 /// A harm with its source and size.
@@ -98,6 +100,11 @@ impl Diagnosis<'_> {
 
     pub(super) fn disk(&self, process: ProcessId, since: Instant) -> Option<Finding> {
         Some(Finding::of_delay(Harm::Disk(process), self.facts?.disk(process)?)).filter(|it| self.explains(it, since))
+    }
+
+    pub(super) fn wrong_names(&self, process: ProcessId) -> Option<Finding> {
+        let fault = self.state.faults.acting(&["dns"], process, self.state.host(process), self.state.now)?;
+        Some(Finding::blocking(Harm::WrongNames(process), Some(fault)))
     }
 
     pub(super) fn failed_dir(&self, broker: ProcessId) -> Finding {
@@ -182,7 +189,9 @@ impl Harm {
         match self {
             Self::Lossy(..) | Self::Slow(..) | Self::Saturated(_) | Self::Disk(_) if !has_fault => CauseId::Overload,
             Self::Absent(..) | Self::Cpu(_) => CauseId::ProcessFault,
-            Self::Blocked(..) | Self::Lossy(..) | Self::Slow(..) | Self::Saturated(_) => CauseId::NetworkFault,
+            Self::Blocked(..) | Self::Lossy(..) | Self::Slow(..) | Self::Saturated(_) | Self::WrongNames(_) => {
+                CauseId::NetworkFault
+            }
             Self::Retransmitting(..) | Self::Reconnecting(..) => CauseId::Reconnect,
             Self::Disk(_) | Self::FailedDir(_) => CauseId::DiskFault,
         }
@@ -217,6 +226,7 @@ impl Harm {
             }
             Self::Saturated(connection) => connection.text(state),
             Self::Cpu(process) => format!("{} was starved of CPU, so its inputs queued up.", name(process)),
+            Self::WrongNames(process) => format!("DNS did not resolve a name for {}.", name(process)),
             Self::Disk(process) => format!("{} waited for its disk.", name(process)),
             Self::FailedDir(broker) => format!("The log directory of the replica on {} had failed.", name(broker)),
         }

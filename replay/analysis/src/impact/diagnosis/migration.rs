@@ -157,7 +157,13 @@ impl Diagnosis<'_> {
         });
         let is_stalled = violated.iter().any(|it| matches!(it, Invariant::MigrationDone | Invariant::DualWriteResumes));
         let stalled = || self.stalled_migration().filter(|_| is_stalled || !migration.has_quorum);
-        hazard.map(|hazard| Reason::Migration(hazard).into()).or_else(stalled)
+        let chain = hazard.map(|hazard| Reason::Migration(hazard).into()).or_else(stalled);
+
+        let is_writing = migration.advanced.is_some_and(|at| state.now - at <= TRANSITION);
+        if chain.is_none() && is_writing && violated.contains(&Invariant::DualWriteResumes) {
+            return Some(Reason::Migration(Hazard::SlowDualWrite).into());
+        }
+        chain
     }
 
     fn driver(&self, controller: ProcessId) -> Option<Chain> {

@@ -22,6 +22,8 @@ impl Diagnosis<'_> {
         // A slow disk comes first, because the quorum of combined nodes fails through it.
         let disk = self.disk(broker, since).filter(|disk| disk.fault.is_some()).map(|disk| disk.chain());
         let wait = disk.or_else(|| self.quorum(since)).filter(|wait| !wait.faults.is_empty());
+        // A wrong name may be one that the start does not need, unless the broker has exited.
+        let wait = wait.or_else(|| Some(exit.as_ref().and(self.wrong_names(broker))?.chain()));
         if wait.is_none() && exit.is_none() {
             return None;
         }

@@ -21,7 +21,8 @@ use super::reads::Reads;
 use super::stall::{self, Episodes};
 use super::state::State;
 use super::transactions::usual_lag;
-use super::{Cause, ReadStall, Reader, Symptom, batching};
+use super::{ReadStall, Reader, Symptom, batching};
+use crate::impact::parts::TypedCause;
 use crate::verdict::losses::Losses;
 
 /// Shortest wait that counts as a stall of a mirror, which needs both a fetch and a write, often over a WAN.
@@ -233,11 +234,11 @@ impl Flow {
     }
 
     /// Returns the causes of the flow's stalls.
-    pub(super) fn causes(&self, source: &State, target: &State) -> Vec<Cause> {
+    pub(super) fn causes(&self, source: &State, target: &State) -> Vec<TypedCause> {
         let of_side = |(side, episodes): (&Side, &Episodes)| {
             let (cluster, state) = if *side == Side::Source { (self.source, source) } else { (self.target, target) };
             let causes = stall::causes(episodes.iter(), Symptom::ConsumerDelay, state);
-            causes.into_iter().map(move |cause| Cause { cluster, ..cause })
+            causes.into_iter().map(move |cause| TypedCause { cluster, ..cause })
         };
         self.samples.iter().flat_map(of_side).collect()
     }

@@ -13,6 +13,7 @@ use super::failures::Fatal;
 use super::settings;
 use crate::impact::cause::CauseId;
 use crate::impact::diagnosis::{Chain, Diagnosis, Reason};
+use crate::impact::parts::CauseParts;
 use crate::impact::stall::Samples;
 use crate::impact::state::State;
 use crate::verdict::ledger::{Ledger, Txn};
@@ -75,6 +76,23 @@ impl Blockers {
             *chain = chain.settled(self.chains.confirms(chain, state));
         }
         Some(main)
+    }
+
+    /// Describes the wait that took most of the time, if that is not the main blocker.
+    pub(super) fn aftermath(&self, producer: ProcessId, state: &State) -> Option<CauseParts> {
+        // Samples of one wait may differ in their premise.
+        let mut settled: ChunkedMap<Blocker, u64> = ChunkedMap::new();
+        for (blocker, samples) in &self.counts {
+            let mut blocker = blocker.clone();
+            if let Some(chain) = blocker.chain() {
+                *chain = chain.settled(self.chains.confirms(chain, state));
+                *settled.entry(blocker).or_default() += samples;
+            }
+        }
+
+        let (main, all) = (self.main(state)?, self.counts.values().sum::<u64>());
+        let (longest, _) = settled.iter().find(|(blocker, samples)| **samples * 2 > all && **blocker != main)?;
+        Some(longest.parts(producer, state).after("For most of the time, however,"))
     }
 }
 
@@ -277,40 +295,41 @@ impl Blocker {
     }
 
     /// Returns a clause that can follow "because", with its full stop and any further sentences.
-    pub(in crate::impact) fn text(&self, producer: ProcessId, state: &State) -> String {
+    pub(in crate::impact) fn parts(&self, producer: ProcessId, state: &State) -> CauseParts {
         let name = state.name(producer);
         let topics = &state.topics;
         match self {
-            Self::Hanging => "its coordinator did not know of it, so no timeout applied to it.".to_owned(),
-            Self::Coordinator(log, reason) => {
-                format!("its coordinator could not write to {}. {}", topics.partition(*log), reason.text(state))
+            Self::Hanging => "its coordinator did not know of it, so no timeout applied to it.".to_owned().into(),
+            Self::Coordinator(log, chain) => {
+                chain.parts(state).after(&format!("its coordinator could not write to {}.", topics.partition(*log)))
             }
-            Self::Markers(coordinator, Some((partition, reason))) => format!(
-                "coordinator {} had decided the outcome, but could not write the marker to {}. {}",
+            Self::Markers(coordinator, Some((partition, chain))) => chain.parts(state).after(&format!(
+                "coordinator {} had decided the outcome, but could not write the marker to {}.",
                 state.name(*coordinator),
-                topics.partition(*partition),
-                reason.text(state)
-            ),
-            Self::Markers(coordinator, None) => format!(
+                topics.partition(*partition)
+            )),
+            Self::Markers(coordinator, None) => CauseParts::from(format!(
                 "coordinator {} had decided the outcome, but had not delivered all markers. Cause unknown.",
                 state.name(*coordinator)
-            ),
-            Self::ProducerAbsent(chain) => chain.text(state),
-            Self::Abandoned => format!("{name} had crashed or closed its producer without ending it."),
-            Self::CutOff(chain) => format!("its transaction coordinator was out of reach. {}", chain.text(state)),
-            Self::Write(partition, reason) => {
-                format!("writes to {} were blocked. {}", topics.partition(*partition), reason.text(state))
+            )),
+            Self::ProducerAbsent(chain) => chain.parts(state),
+            Self::Abandoned => format!("{name} had crashed or closed its producer without ending it.").into(),
+            Self::CutOff(chain) => chain.parts(state).after("its transaction coordinator was out of reach."),
+            Self::Write(partition, chain) => {
+                chain.parts(state).after(&format!("writes to {} were blocked.", topics.partition(*partition)))
             }
-            Self::Refused(api, ErrorCode::ConcurrentTransactions) if &**api == "Produce" => format!(
+            Self::Refused(api, ErrorCode::ConcurrentTransactions) if &**api == "Produce" => CauseParts::from(format!(
                 "its previous transaction took longer to complete than a leader waits \
                  (add.partitions.to.txn.retry.backoff.max.ms=100), so its writes were refused with \
                  CONCURRENT_TRANSACTIONS.{}",
                 if is_franz_go(producer, state) { " franz-go then waits for MetadataMinAge (5 s)." } else { "" }
-            ),
-            Self::Refused(api, error) => format!("brokers kept refusing its {api} requests with {}.", error.name()),
-            Self::Stopped(error) => format!("it had stopped after the fatal error {}.", error.name()),
-            Self::Disturbed(reason) => format!("requests were delayed. {}", reason.text(state)),
-            Self::Application => format!("{name} had not ended it."),
+            )),
+            Self::Refused(api, error) => {
+                format!("brokers kept refusing its {api} requests with {}.", error.name()).into()
+            }
+            Self::Stopped(error) => format!("it had stopped after the fatal error {}.", error.name()).into(),
+            Self::Disturbed(chain) => chain.parts(state).after("requests were delayed."),
+            Self::Application => format!("{name} had not ended it.").into(),
         }
     }
 

@@ -10,7 +10,8 @@ use faultline_types::time::Instant;
 use super::results::{Ending, FailedTransaction, FatalError, TransactionCounts, call_name};
 use super::{moment, version_number};
 use crate::impact::applications::Session;
-use crate::impact::cause::{Cause, CauseId, Symptom};
+use crate::impact::cause::{CauseId, Symptom};
+use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
 use crate::verdict::ledger::{Ledger, Txn};
 
@@ -30,7 +31,7 @@ pub(super) fn results(
     state: &State,
     session: Option<&Session>,
     ledger: &Ledger,
-) -> (TransactionCounts, Vec<(FailedTransaction, Cause)>) {
+) -> (TransactionCounts, Vec<(FailedTransaction, TypedCause)>) {
     let mut counts = TransactionCounts::default();
     let mut failed = Vec::new();
     let is_counted = |txn: &&Txn| txn.end.is_none_or(|end| end.at >= state.start);
@@ -53,7 +54,7 @@ pub(super) fn results(
             let at = forced_at.into_iter().chain(txn.end.map(|end| end.at)).min().unwrap_or(txn.began);
             let mut cause = why(Some(txn), error, txn.producer, at, state);
             if unknown {
-                cause.text.push_str(&unknown_outcome(txn));
+                cause.parts.condition.push_str(&unknown_outcome(txn));
             }
             let producer = txn.producer;
             let transactional_id = txn.id.clone();
@@ -82,7 +83,7 @@ fn unknown_outcome(txn: &Txn) -> String {
 }
 
 impl Fatal {
-    pub(super) fn describe(self, cluster: ClusterId, state: &State, ledger: &Ledger) -> (FatalError, Cause) {
+    pub(super) fn describe(self, cluster: ClusterId, state: &State, ledger: &Ledger) -> (FatalError, TypedCause) {
         let Self { producer, at, call, error, stopped } = self;
         let latest = ledger.all().iter().rfind(|txn| txn.producer == producer && txn.began <= at);
         let txn = latest.filter(|_| call != Call::Init);
@@ -101,33 +102,33 @@ impl Fatal {
         };
         let protocol = fatal.protocol.map_or_else(String::new, |it| format!(" (transaction protocol version {it})"));
         let then = if stopped { "the application stopped" } else { "the application had to create a new producer" };
-        cause.text = format!(
+        cause.parts.condition = format!(
             "{} At {} {}() failed with {}{protocol}, which is fatal: {then}.",
-            cause.text,
+            cause.parts.condition,
             moment(at, state),
             fatal.call,
             fatal.name()
         );
         if let Some(txn) = txn.filter(|txn| txn.end.is_some_and(|end| end.outcome.is_none())) {
-            cause.text.push_str(&unknown_outcome(txn));
+            cause.parts.condition.push_str(&unknown_outcome(txn));
         }
         if stopped && error != ErrorCode::InvalidTransactionTimeout && cause.id != CauseId::ProducerFenced {
             let restart = "After a fatal error, close the producer and create a new one, or let a supervisor restart \
                            the application.";
             cause.fix = Some(cause.fix.map_or_else(|| restart.to_owned(), |fix| format!("{restart} {fix}")));
         }
-        (fatal, Cause { explains: Symptom::FatalProducerError, ..cause })
+        (fatal, TypedCause { explains: Symptom::FatalProducerError, ..cause })
     }
 }
 
 /// Returns the cause of a failed transaction, or of a failed `initTransactions` if there is no transaction.
-fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Instant, state: &State) -> Cause {
+fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Instant, state: &State) -> TypedCause {
     let name = state.name(producer);
     let subject = txn.map_or_else(
         || format!("The producer of {name}"),
         |txn| format!("The transaction that {name} began at {}", moment(txn.began, state)),
     );
-    let cause = |id, text| Cause::new(id, Symptom::FailedTransactions, at, text);
+    let cause = |id, text| TypedCause::new(id, Symptom::FailedTransactions, at, text);
     let shared_id = "Give each running instance its own transactional.id. Fencing after a restart is intended.";
     // An application that crashed saw no error, and its transaction was decided later.
     let decision = txn.and_then(|txn| txn.decision).filter(|decision| decision.at <= at || error.is_none());
@@ -173,7 +174,7 @@ fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Ins
         (_, error) => {
             let error = error.map_or_else(String::new, |error| format!(" with {}", error.name()));
             let fix = txn.map(|_| "Repeat the work of an aborted transaction.".to_owned());
-            Cause { fix, ..cause(CauseId::TransactionError, format!("{subject} failed{error}.")) }
+            TypedCause { fix, ..cause(CauseId::TransactionError, format!("{subject} failed{error}.")) }
         }
     }
 }

@@ -9,7 +9,8 @@ use faultline_types::time::Instant;
 use super::blocker::abort_hanging;
 use super::journal::{Entry, Kind, marker_name};
 use super::moment;
-use crate::impact::cause::{Cause, CauseId, Symptom};
+use crate::impact::cause::{CauseId, Symptom};
+use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
 use crate::verdict::ledger::{Ledger, Txn};
 
@@ -20,7 +21,7 @@ const VERSION_2: &str = "Use transaction.version=2 (Kafka 4.0, KIP-890) with 4.x
 /// A sequence of events that is known to break transactions.
 pub(super) struct Mechanism {
     pub(super) defect: Defect,
-    pub(super) cause: Cause,
+    pub(super) cause: TypedCause,
     /// Start of the first transaction that it involves.
     pub(super) from: Instant,
 }
@@ -238,6 +239,6 @@ fn call(entry: &Entry) -> Option<(Call, Instant, Instant)> {
     Some((call, entry.at - took, entry.at))
 }
 
-fn cause(id: CauseId, at: Instant, text: String) -> Cause {
-    Cause::new(id, Symptom::Violation, at, text)
+fn cause(id: CauseId, at: Instant, text: String) -> TypedCause {
+    TypedCause::new(id, Symptom::Violation, at, text)
 }

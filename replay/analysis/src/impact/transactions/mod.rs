@@ -35,9 +35,10 @@ use self::stalls::{Stall, Stalls};
 use self::violations::Evidence;
 use self::waits::Waits;
 use super::applications::Session;
-use super::cause::{Cause, CauseId, Symptom};
+use super::cause::{CauseId, Symptom};
 use super::diagnosis::{Chain, Diagnosis, Reason};
 use super::state::State;
+use crate::impact::parts::TypedCause;
 use crate::verdict::checker::{CheckResults, in_order};
 use crate::verdict::ledger::Ledger;
 use crate::verdict::losses::Losses;
@@ -152,7 +153,7 @@ impl TransactionRecorder {
         losses: &Losses,
         checks: &CheckResults,
         impact: &mut TransactionImpact,
-    ) -> Vec<Cause> {
+    ) -> Vec<TypedCause> {
         let ledger = losses.ledger();
         let cluster = state.deployment.cluster;
         let mut stalls = self.stalls.finish(now, cluster, ledger, state);
@@ -191,7 +192,7 @@ impl TransactionRecorder {
             (impact.explanation, impact.trace) = (finding.as_ref().map(|(it, _)| it.explanation), trace);
         }
 
-        let mut causes: Vec<Cause> = finding.map(|(it, _)| it.cause).into_iter().collect();
+        let mut causes: Vec<TypedCause> = finding.map(|(it, _)| it.cause).into_iter().collect();
         causes.extend(longest_of_each_kind(&stalls).map(|stall| stall.cause(Symptom::LsoStall, state, ledger)));
         causes.extend(wait_causes);
         // An error that stopped its application explains more than an earlier one of the same kind.

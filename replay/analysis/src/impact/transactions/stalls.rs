@@ -10,7 +10,8 @@ use super::blocker::{Blocker, Blockers, Situation};
 use super::results::{Ending, LsoStall};
 use super::{moment, usual_duration};
 use crate::impact::STALL;
-use crate::impact::cause::{Cause, Symptom};
+use crate::impact::cause::Symptom;
+use crate::impact::parts::{CauseParts, TypedCause};
 use crate::impact::state::State;
 use crate::timeline::about;
 use crate::verdict::ledger::Ledger;
@@ -43,6 +44,7 @@ pub(super) struct Stall {
     pub(super) measured: LsoStall,
     pub(super) txn: usize,
     blocker: Blocker,
+    aftermath: Option<CauseParts>,
 }
 
 impl Stalls {
@@ -128,7 +130,7 @@ impl Stalls {
                 ended_by: decision.filter(|_| blocker != Blocker::Hanging).map(Ending::of),
                 cause: blocker.id(),
             };
-            Some(Stall { measured, txn: hold.txn, blocker })
+            Some(Stall { measured, txn: hold.txn, blocker, aftermath: hold.blockers.aftermath(txn.producer, state) })
         };
         let mut stalls: Vec<Stall> = self.past.into_iter().chain(self.latest).filter_map(stall).collect();
         stalls.sort_by_key(|stall| (stall.measured.from, stall.measured.partition));
@@ -137,7 +139,7 @@ impl Stalls {
 }
 
 impl Stall {
-    pub(super) fn cause(&self, explains: Symptom, state: &State, ledger: &Ledger) -> Cause {
+    pub(super) fn cause(&self, explains: Symptom, state: &State, ledger: &Ledger) -> TypedCause {
         let stall = &self.measured;
         let txn = &ledger.all()[self.txn];
         let end = match (stall.ended_by.zip(txn.decision), stall.resumed) {
@@ -151,16 +153,20 @@ impl Stall {
             (None, false) => " It was still open at the end of the run.".to_owned(),
         };
         let text = format!(
-            "The transaction that {} began at {} held the last stable offset of {} at {} for {}, because {}{end}",
+            "The transaction that {} began at {} held the last stable offset of {} at {} for {}, because",
             state.name(txn.producer),
             moment(txn.began, state),
             state.topics.partition(stall.partition),
             stall.offset,
             about(stall.duration()),
-            self.blocker.text(txn.producer, state),
         );
+        let mut parts = self.blocker.parts(txn.producer, state).after(&text);
+        if let Some(aftermath) = &self.aftermath {
+            parts.add(aftermath.clone());
+        }
+        parts.condition += &end;
         let fix = self.blocker.fix_of_stall(stall.partition, stall.offset, state);
         let duration = if explains == Symptom::Violation { Span::ZERO } else { stall.duration() };
-        Cause { fix, duration, ..Cause::new(stall.cause, explains, stall.from, text) }
+        TypedCause { fix, duration, ..TypedCause::new(stall.cause, explains, stall.from, parts) }
     }
 }

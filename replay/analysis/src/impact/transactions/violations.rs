@@ -13,7 +13,8 @@ use super::mechanism::{Events, Mechanism};
 use super::moment;
 use super::results::{Explanation, FatalError};
 use super::stalls::Stall;
-use crate::impact::cause::{Cause, CauseId, Symptom};
+use crate::impact::cause::{CauseId, Symptom};
+use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
 use crate::released;
 use crate::verdict::ledger::{Ledger, Txn};
@@ -21,7 +22,7 @@ use crate::verdict::ledger::{Ledger, Txn};
 /// The cause of a violation.
 pub(super) struct Finding {
     pub(super) explanation: Explanation,
-    pub(super) cause: Cause,
+    pub(super) cause: TypedCause,
     /// The id whose events show it, and the moment from which they do.
     pub(super) subject: Option<(TransactionalId, Instant)>,
 }
@@ -30,7 +31,7 @@ pub(super) struct Finding {
 pub(super) struct Evidence<'a> {
     pub(super) journal: &'a Journal,
     pub(super) stalls: &'a [Stall],
-    pub(super) fatal: &'a [(FatalError, Cause)],
+    pub(super) fatal: &'a [(FatalError, TypedCause)],
     /// The consumers with `isolation.level=read_committed`.
     pub(super) isolated: &'a ChunkedSet<ProcessId>,
     pub(super) ledger: &'a Ledger,
@@ -40,7 +41,7 @@ pub(super) struct Evidence<'a> {
 impl Evidence<'_> {
     /// Returns the cause of a violation; `None` if the violation does not concern transactions.
     pub(super) fn explain(&self, violation: &Violation) -> Option<Finding> {
-        let finding = |cause: Cause, defect, subject| Finding {
+        let finding = |cause: TypedCause, defect, subject| Finding {
             explanation: Explanation { invariant: violation.law.name(), cause: cause.id, defect },
             cause,
             subject,
@@ -68,7 +69,7 @@ impl Evidence<'_> {
             stopped.filter(|_| matches!(violation.law, Invariant::Produce | Invariant::Consume))
         {
             let txn = self.ledger.latest(error.producer);
-            return Some(finding(Cause { explains: Symptom::Violation, ..cause.clone() }, None, txn.map(subject)));
+            return Some(finding(TypedCause { explains: Symptom::Violation, ..cause.clone() }, None, txn.map(subject)));
         }
         // An open transaction keeps no other producer from writing, but one that lacks a marker blocks its own.
         let is_relevant =
@@ -79,13 +80,13 @@ impl Evidence<'_> {
         {
             let cause = stall.cause(Symptom::Violation, self.state, self.ledger);
             let fix = cause.fix.clone().or_else(|| Some(RESTART_COORDINATOR.to_owned()));
-            return Some(finding(Cause { fix, ..cause }, None, Some(subject(&self.ledger.all()[stall.txn]))));
+            return Some(finding(TypedCause { fix, ..cause }, None, Some(subject(&self.ledger.all()[stall.txn]))));
         }
         if violation.law == Invariant::AbortedRead && !exposes_abort(violation, self.ledger.all(), self.isolated) {
             return None;
         }
         let (text, fix) = consequence(violation)?;
-        let cause = Cause::new(CauseId::BrokenTransaction, Symptom::Violation, violation.at, text.to_owned());
+        let cause = TypedCause::new(CauseId::BrokenTransaction, Symptom::Violation, violation.at, text.to_owned());
         let named = self.ledger.all().iter().rfind(|it| it.began <= violation.at && names(violation, &it.id));
         Some(finding(cause.with_fix(fix), None, named.map(subject)))
     }
@@ -104,7 +105,7 @@ impl Evidence<'_> {
     }
 
     /// Returns the programming error of a transform that explains the violation, and a transaction that shows it.
-    fn mistake(&self, violation: &Violation) -> Option<(Cause, Option<&Txn>)> {
+    fn mistake(&self, violation: &Violation) -> Option<(TypedCause, Option<&Txn>)> {
         let state = self.state;
         let mistake_of = |process: ProcessId| match &state.deployment.process(process)?.kind {
             ProcessKind::Consumer { transform, .. } => transform.as_ref()?.mistake,
@@ -144,7 +145,7 @@ impl Evidence<'_> {
         });
         let text = format!("The application has a bug (transform.mistake): {name} {text}{when}");
         let at = example.map_or(violation.at, ended);
-        Some((Cause::new(CauseId::ApplicationMistake, Symptom::Violation, at, text).with_fix(fix), example))
+        Some((TypedCause::new(CauseId::ApplicationMistake, Symptom::Violation, at, text).with_fix(fix), example))
     }
 }
 

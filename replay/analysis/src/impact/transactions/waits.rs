@@ -12,7 +12,8 @@ use super::blocker::{Blocker, Blockers, Situation};
 use super::results::TransactionWait;
 use super::settings;
 use crate::impact::STALL;
-use crate::impact::cause::{Cause, CauseId, Symptom};
+use crate::impact::cause::{CauseId, Symptom};
+use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
 use crate::timeline::about;
 
@@ -132,19 +133,22 @@ impl Waits {
         now: Instant,
         cluster: ClusterId,
         state: &State,
-    ) -> (Vec<TransactionWait>, Vec<Cause>, u64) {
+    ) -> (Vec<TransactionWait>, Vec<TypedCause>, u64) {
         self.close_all(now, state);
         self.past.sort_by_key(|(_, from, ..)| *from);
-        let mut causes: ChunkedMap<CauseId, Cause> = ChunkedMap::new();
+        let mut causes: ChunkedMap<CauseId, TypedCause> = ChunkedMap::new();
         for (who, from, until, blockers) in &self.past {
             let duration = *until - *from;
             let is_longest = |id| causes.get(&id).is_none_or(|known| known.duration < duration);
             if let Some(blocker) = blockers.main(state).filter(|it| is_longest(it.id())) {
                 let name = state.name(*who);
-                let why = blocker.text(*who, state);
-                let text = format!("{name} could not complete a transaction for {}, because {why}", about(duration));
-                let cause = Cause::new(blocker.id(), Symptom::WriteOutage, *from, text);
-                causes.insert(blocker.id(), Cause { duration, fix: blocker.fix(state), ..cause });
+                let text = format!("{name} could not complete a transaction for {}, because", about(duration));
+                let mut parts = blocker.parts(*who, state).after(&text);
+                if let Some(aftermath) = blockers.aftermath(*who, state) {
+                    parts.add(aftermath);
+                }
+                let cause = TypedCause::new(blocker.id(), Symptom::WriteOutage, *from, parts);
+                causes.insert(blocker.id(), TypedCause { duration, fix: blocker.fix(state), ..cause });
             }
         }
         let waits =

@@ -9,7 +9,6 @@ mod stall;
 use std::ops::RangeInclusive;
 
 use faultline_analysis::impact::{Cause, CauseId};
-use faultline_analysis::released;
 use faultline_invariants::{Family, Violation};
 use faultline_scenario::fault::Fault;
 use faultline_types::id::{FaultId, ProcessId};
@@ -94,8 +93,8 @@ impl Teller<'_> {
     /// Returns the faults and the operator's steps that began by `until`: those that `causes` blame or, if they blame
     /// none, all of them.
     fn faults(&self, causes: &[&Cause], until: Instant) -> Vec<Beat> {
-        let parts = causes.iter().map(|cause| released::parts(&cause.text));
-        let blamed: Vec<FaultId> = parts.flat_map(|parts| [parts.faults, parts.other_faults].concat()).collect();
+        let parts = causes.iter().map(|cause| self.outline.result.table.parts(cause));
+        let blamed: Vec<FaultId> = parts.flat_map(|parts| Vec::from_iter(parts.blamed())).collect();
         let is_blamed = |id: &FaultId| blamed.is_empty() || blamed.contains(id);
 
         let mut beats = Vec::new();
@@ -128,7 +127,8 @@ impl Teller<'_> {
             return None;
         }
         let prefix = format!("{}: ", self.history.deployment.cluster_name(cause.cluster));
-        let condition = released::parts(cause.text.strip_prefix(&prefix).unwrap_or(&cause.text)).condition;
+        let condition = self.outline.result.table.parts(cause).condition;
+        let condition = condition.strip_prefix(&prefix).unwrap_or(&condition);
         let mut clauses = Vec::new();
         for sentence in condition.trim_end_matches('.').split(". ").take(2) {
             let mut clause = sentence.to_owned();
@@ -187,8 +187,10 @@ impl Teller<'_> {
         let since = beats.iter().map(|beat| beat.at).min()?;
         let relevant = self.outline.incidents.iter().filter(|it| it.began <= overlap && it.ended() >= since);
         let mut faults = Vec::from_iter(relevant.map(|incident| self.fault(incident)));
-        if faults.is_empty() {
-            faults = self.faults(&Vec::from_iter(&self.subject.causes), overlap);
+        let blames_any =
+            self.subject.causes.iter().any(|cause| !self.outline.result.table.parts(cause).faults.is_empty());
+        if faults.is_empty() || blames_any {
+            faults.extend(self.faults(&Vec::from_iter(&self.subject.causes), overlap));
         }
         beats.extend(faults);
         Some(beats)

@@ -4,12 +4,10 @@ use std::ops::RangeInclusive;
 
 use faultline_analysis::impact::consumption::{Activity, outage_of};
 use faultline_analysis::impact::{Cause, CauseId, LsoStall, ReadStall, WriteStall};
-use faultline_analysis::released;
 use faultline_analysis::timeline::about;
 use faultline_types::time::{Instant, Span};
 
 use super::Teller;
-use crate::released::words;
 use crate::story::draft::{Beat, Role};
 use crate::story::partition::Change;
 
@@ -142,9 +140,11 @@ impl Teller<'_> {
 
     /// Returns whether a cause, which quotes one example of its kind, is true of the story's partition in a period.
     fn applies(&self, cause: &Cause, period: &RangeInclusive<Instant>) -> bool {
-        let path = words(released::parts(&cause.text).path);
+        let partition = self.outline.result.table.parts(cause).path.and_then(|path| path.partition);
         let is_general = matches!(cause.id, CauseId::NoQuorum | CauseId::Election) || self.subject.is_mirrored;
         let overlaps = cause.at <= *period.end() && cause.at + cause.duration >= *period.start();
-        overlaps && (is_general || self.partitions.first().is_some_and(|partition| path.contains(partition.own_name())))
+        overlaps
+            && (is_general
+                || partition.is_some_and(|(id, _)| self.subject.partitions.first() == Some(&(cause.cluster, id))))
     }
 }

@@ -301,7 +301,7 @@ impl Subject<'_> {
         };
         let mut finding = Finding::new(FindingKind::StalledConsumer, since, text, evidence, fix);
         if let Some((_, chain)) = obstacles.latest.as_ref().filter(|_| obstacles.resumes_by > self.session.end) {
-            finding.cause = chain.cause(finding.cause.explains, since, self.state);
+            finding.cause = chain.cause(finding.cause.explains, since, self.state).released();
         }
         finding
     }

@@ -27,11 +27,12 @@ use self::failovers::Failovers;
 use self::readers::Readers;
 use self::writes::Writes;
 use crate::impact::diagnosis::{Chain, Diagnosis};
+use crate::impact::parts::TypedCause;
 use crate::impact::served::{Finding, Review};
 use crate::impact::stall::{self, SAMPLE};
 use crate::impact::state::State;
 use crate::impact::transactions::{TransactionRecorder, is_of_transaction};
-use crate::impact::{Cause, ReadStall, Reader, Symptom};
+use crate::impact::{ReadStall, Reader, Symptom};
 use crate::verdict::ledger::{Ledger, Txn};
 use crate::verdict::losses::Losses;
 
@@ -170,7 +171,7 @@ impl Session {
 
     /// Returns the read stalls that groups had while they could not fetch, and their causes. A wait for a record that
     /// was lost does not count.
-    pub(super) fn read_stalls(&self, losses: &Losses, state: &State) -> (Vec<ReadStall>, Vec<Cause>) {
+    pub(super) fn read_stalls(&self, losses: &Losses, state: &State) -> (Vec<ReadStall>, Vec<TypedCause>) {
         let stalls = self.readers.stalls(self.cluster);
         let stalls = stalls.filter(|(stall, offset, _)| losses.value_at(stall.partition, *offset).is_some());
         let (stalls, samples): (Vec<_>, Vec<_>) = stalls.map(|(stall, _, samples)| (stall, samples)).unzip();

@@ -129,7 +129,7 @@ impl Writer<'_> {
 
     fn blame(&self, text: String, gap: &Gap) -> String {
         let chains = gap.spells.iter().flat_map(|spell| &spell.chains);
-        self.state.faults.blame(text, chains.flat_map(|chain| &chain.faults).copied())
+        self.state.faults.blame(text, chains.flat_map(|chain| &chain.faults).copied()).text()
     }
 
     fn lost_host(&self) -> Option<Finding> {

@@ -1,0 +1,143 @@
+//! The aim of a fix. For a run that fails its command, that is to pass the same command.
+
+use faultline_report::report::answer::{MAX_PASSING_OUTAGE, Status};
+use faultline_report::report::gates::{FAIL_ON_NO_RECOVERY, FAIL_ON_SPLIT_BRAIN, Gates};
+use faultline_report::report::stated::StatedLimit;
+use faultline_report::result::{self, RunResult};
+use faultline_scenario::Scenario;
+use faultline_scenario::expect::impact::FigureBound;
+use faultline_scenario::expect::{self, Severity};
+use faultline_types::time::Span;
+
+use super::figure::{ALL_PPM, Figure, Shift};
+
+pub(super) struct Goal {
+    pub(super) gates: Gates,
+    /// Whether the run fails its command. Otherwise it only has warnings, and each gets a fix of its own.
+    pub(super) is_red: bool,
+    /// The highest values that gates and expectations allow. A figure may have several.
+    limits: Vec<(Figure, u64)>,
+}
+
+impl Goal {
+    pub(super) fn new(scenario: &Scenario, gates: Gates, status: Status) -> Self {
+        let mut limits = Vec::new();
+        for expected in FigureBound::all(scenario).into_iter().filter(|bound| bound.severity == Severity::Critical) {
+            limits.extend(limit_of(&expected));
+        }
+        let stated = [
+            (Figure::LostRecords, gates.limits.max_lost),
+            (Figure::WriteOutageNs, gates.limits.max_outage.map(Span::as_ns)),
+            (Figure::UnavailablePpm, gates.limits.min_availability_ppm.map(|share| ALL_PPM.saturating_sub(share))),
+            (Figure::ReadOutageNs, gates.max_read_outage.map(Span::as_ns)),
+            (Figure::Duplicates, gates.max_duplicates),
+        ];
+        limits.extend(stated.into_iter().filter_map(|(figure, limit)| Some((figure, limit?))));
+        Self { gates, is_red: gates.rejects(status), limits }
+    }
+
+    /// Returns whether a run passes the command. It must have been checked against the gates.
+    pub(super) fn is_met(&self, result: &RunResult) -> bool {
+        !self.gates.rejects(result.status())
+    }
+
+    /// Returns the highest value that the user allows, if there is one.
+    fn stated(&self, figure: Figure) -> Option<u64> {
+        self.limits.iter().filter(|(limited, _)| *limited == figure).map(|(_, limit)| *limit).min()
+    }
+
+    /// Returns the time within which a failover must complete, for the sake of a figure.
+    pub(super) fn max_outage(&self, figure: Figure) -> Span {
+        match (figure, self.stated(figure)) {
+            (Figure::WriteOutageNs | Figure::ReadOutageNs, Some(limit)) => Span::from_ns(limit).min(MAX_PASSING_OUTAGE),
+            _ => MAX_PASSING_OUTAGE,
+        }
+    }
+
+    pub(super) fn shift(&self, figure: Figure, before: &RunResult, after: &RunResult) -> Shift {
+        Shift { stated_limit: self.stated(figure), ..figure.between(before, after) }
+    }
+
+    /// Returns the figures that need a fix. That of the finding that decides the status comes first.
+    pub(super) fn missed(&self, result: &RunResult) -> Vec<Figure> {
+        let is_violated = Figure::Violations.of(result) > 0;
+        let mut all = Vec::new();
+        if is_violated {
+            all.push(Figure::Violations);
+        }
+        if self.is_red {
+            let exceeded = self.limits.iter().filter(|(figure, limit)| figure.exceeds(*limit, result));
+            all.extend(exceeded.map(|(figure, _)| *figure));
+            for (gate, _) in result.missed_gates() {
+                match *gate {
+                    // Outages follow from it, and only a loss is graver.
+                    FAIL_ON_NO_RECOVERY => {
+                        let graver = all.iter().take_while(|it| matches!(it, Figure::Violations | Figure::LostRecords));
+                        all.insert(graver.count(), Figure::NotRecovered);
+                    }
+                    FAIL_ON_SPLIT_BRAIN => all.push(Figure::SplitBrainNs),
+                    _ => {}
+                }
+            }
+            // Any other expectation is approached through the figure of its symptom.
+            if all.is_empty() {
+                all.extend(result::failed_symptom(result).and_then(Figure::measuring));
+            }
+        }
+        // Liveness invariants fail through the stalls that the warnings describe.
+        if !self.is_red || self.gates.limits.fail_on_degraded || is_violated {
+            let figures = result.causes.iter().chain(&result.impact.causes).flat_map(Figure::of_cause);
+            all.extend(figures.filter(|figure| figure.exceeds(figure.tolerated(), result)));
+        }
+
+        let mut distinct = Vec::new();
+        for figure in all {
+            if !distinct.contains(&figure) {
+                distinct.push(figure);
+            }
+        }
+        distinct
+    }
+
+    /// Names the limits with which a rerun fails the command.
+    pub(super) fn unmet(&self, result: &RunResult) -> Vec<String> {
+        if self.is_met(result) {
+            return Vec::new();
+        }
+        let missed = StatedLimit::all(result).into_iter().filter(|limit| limit.met == Some(false));
+        let gates = Vec::from_iter(missed.map(|limit| limit.gate));
+        if gates.is_empty() { vec!["an expectation of the scenario".to_owned()] } else { gates }
+    }
+}
+
+fn limit_of(expected: &FigureBound) -> Option<(Figure, u64)> {
+    let figure = match expected.figure {
+        expect::Figure::Availability => {
+            return Some((Figure::UnavailablePpm, ALL_PPM.saturating_sub(expected.bound.min)));
+        }
+        _ if expected.bound.max == u64::MAX => return None,
+        expect::Figure::WriteOutage => Figure::WriteOutageNs,
+        expect::Figure::ReadOutage => Figure::ReadOutageNs,
+        expect::Figure::LostRecords => Figure::LostRecords,
+        expect::Figure::SkippedRecords => Figure::SkippedRecords,
+        expect::Figure::Duplicates => Figure::Duplicates,
+        expect::Figure::FailedSends => Figure::FailedSends,
+        expect::Figure::SplitBrain => Figure::SplitBrainNs,
+        expect::Figure::LsoStall => Figure::LsoStallNs,
+        expect::Figure::FatalErrors => Figure::FatalErrors,
+        _ => return None,
+    };
+    Some((figure, expected.bound.max))
+}
+
+#[test]
+fn the_strictest_of_gate_and_expectation_decides_the_timeouts_to_try() {
+    let scenario = Scenario::parse("", "base: three-zones\nexpect: {write_outage: <= 20s}").unwrap();
+    let aim = |seconds, figure| {
+        let mut gates = Gates::default();
+        gates.limits.max_outage = Some(Span::from_secs(seconds));
+        Goal::new(&scenario, gates, Status::Fail).max_outage(figure)
+    };
+    assert_eq!([10, 30].map(|seconds| aim(seconds, Figure::WriteOutageNs)), [10, 20].map(Span::from_secs));
+    assert_eq!(aim(10, Figure::ReadOutageNs), MAX_PASSING_OUTAGE);
+}

@@ -1,0 +1,88 @@
+//! Repeats a short run with a few more seeds, since a user who names no seed asks about the fault and not about one
+//! run.
+
+use faultline_analysis::impact::Recorder;
+use faultline_engine::kernel::waits::Inspecting;
+use faultline_report::plan::Plan;
+use faultline_report::report::answer::Status;
+use faultline_report::report::command;
+use faultline_report::rerun::Budget;
+use faultline_report::result::RunResult;
+use faultline_run::run::Finished;
+use serde::Serialize;
+
+use super::args::RunFlags;
+use super::cut;
+
+/// The further runs. Together they cost about as much as one run of the default scenario.
+const BUDGET: Budget = Budget { runs: 4, events: 800_000 };
+
+/// The verdicts of the other seeds.
+#[derive(Debug, Serialize)]
+#[serde(tag = "type", rename = "other_seeds")]
+pub(super) struct OtherSeeds {
+    tried: u64,
+    /// Those with another status or other marks, the worst first.
+    disagreeing: Vec<Verdict>,
+}
+
+#[derive(Debug, Serialize)]
+struct Verdict {
+    seed: u64,
+    status: Status,
+    headline: String,
+}
+
+impl OtherSeeds {
+    /// Returns `None` if the user has chosen a seed or turned `reruns` off, or if the run is long.
+    pub(super) fn run(
+        plan: &Plan,
+        finished: &Finished,
+        own: &RunResult,
+        flags: &RunFlags,
+        reruns: Budget,
+    ) -> Option<Self> {
+        let is_wanted = flags.seed.is_none() && flags.start_up_seed.is_none() && !cut::phrases().is_empty();
+        // Allowing a bug takes a proof for each seed.
+        let is_cheap = finished.outcome.events * 2 <= BUDGET.events && !own.gates().allows_bugs();
+        if !is_wanted || !is_cheap || reruns.runs == 0 || !plan.scenario.guests.is_empty() {
+            return None;
+        }
+
+        let outcome = |result: &RunResult| (result.status(), result.scorecard().more.marks);
+        let mut budget = BUDGET;
+        let mut others = Self { tried: 0, disagreeing: Vec::new() };
+        for seed in (1..=BUDGET.runs.into()).map(|step| plan.seeds.faults.wrapping_add(step)) {
+            let other = Plan::new((*plan.scenario).clone(), seed.into());
+            let mut recorder = Recorder::new(&other.scenario).with_schedule(&other.schedule);
+            let Ok(ended) = budget.run(finished.outcome.events, || other.begin(), &mut Inspecting(&mut recorder))
+            else {
+                break;
+            };
+            let mut result = RunResult::new(&other.scenario, &ended, recorder);
+            result.enforce(own.gates());
+            others.tried += 1;
+            if outcome(&result) != outcome(own) {
+                others.disagreeing.push(Verdict {
+                    seed,
+                    status: result.status(),
+                    headline: result.headline().to_owned(),
+                });
+            }
+        }
+        others.disagreeing.sort_by_key(|verdict| std::cmp::Reverse(verdict.status));
+        Some(others)
+    }
+
+    /// Describes the disagreement, if there is one.
+    pub(super) fn text(&self) -> Option<String> {
+        let Verdict { seed, status, headline } = self.disagreeing.first()?;
+        Some(format!(
+            "The verdict depends on timing, and differs in {} of {} other runs. --seed {seed} is {status}: {headline}. \
+             `{} survey` with the same options measures how often.",
+            self.disagreeing.len(),
+            self.tried,
+            command::name()
+        ))
+    }
+}

@@ -1,0 +1,147 @@
+//! Questions with a stated limit, on which the gate, the cause, the fix and the page once disagreed.
+
+use std::path::Path;
+
+use crate::common::{FIX_RERUNS, assert_contains, assert_exit, command, line_with, test_dir};
+
+const TWO_SITES: &str = "--cluster @zk-two --kafka-version 3.6.2 --rate 4";
+
+/// Runs a command. `@` marks an input, and quotes a phrase. Fixes and other seeds are tried only `with_reruns`.
+#[track_caller]
+fn sim(line: &str, with_reruns: bool, status: i32) -> String {
+    let inputs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/questions");
+    let directory = test_dir();
+    let mut sim = command(directory.path());
+    for (index, part) in line.split('\'').enumerate() {
+        let words = if index % 2 == 1 { vec![part] } else { part.split_whitespace().collect() };
+        sim.args(words.iter().map(|word| word.strip_prefix('@').map_or_else(|| word.into(), |name| inputs.join(name))));
+    }
+    if with_reruns {
+        sim.env_remove(FIX_RERUNS);
+    }
+    assert_exit(&sim.output().unwrap(), status)
+}
+
+/// Returns the first fix of a red command, after checking that the command passes with its flags.
+#[track_caller]
+fn working_fix(line: &str) -> String {
+    let report = sim(&format!("{line} --seed 0 -v"), true, 1);
+    let fix = line_with(&report, &["  Fix "]);
+    sim(&format!("{line} --seed 0 {}", fix.split('`').nth(1).expect(fix)), false, 0);
+    fix.to_owned()
+}
+
+#[test]
+fn an_endless_outage_meets_no_limit() {
+    let cut = format!("{TWO_SITES} --fault 'cut north south forever'");
+    let report = sim(&format!("run {cut} --max-outage 1h -v"), false, 1);
+    assert_contains(&report, &["never resumed (limit: --max-outage 1h)", "--max-outage 1h is missed: at least "]);
+    sim(&format!("run {cut} --deny failed-sends"), false, 1);
+    sim(&format!("survey {cut} --seeds 1 --max-outage 1h"), false, 1);
+    sim("run @base-kraft.yaml --fault 'kill consumer-dc-1 forever' --max-read-outage 1h", false, 1);
+}
+
+#[test]
+fn a_limit_that_is_met_is_printed_with_its_figure() {
+    let report = sim("run @base-kraft.yaml --fault 'kill broker1 forever' --max-outage 35s --max-lost 0", false, 0);
+    assert_contains(&report, &["PASS ", "--max-outage 35s is met: ", "--max-lost 0 is met: 0 records."]);
+}
+
+#[test]
+fn an_import_adds_no_expectation_to_a_question() {
+    let report = sim(&format!("run {TWO_SITES} --fault 'host-crash north forever'"), false, 0);
+    assert!(report.starts_with("DEGRADED  NO RECOVERY"), "{report}");
+}
+
+#[test]
+fn the_fix_meets_the_stated_limit() {
+    let fix = working_fix("run @base-kraft.yaml --fault 'cut broker1 broker3' --max-outage 10s");
+    assert_contains(&fix, &["Set replica.lag.time.max.ms=5000 on the brokers. ", "Price: "]);
+}
+
+#[test]
+fn a_fix_that_falls_short_says_so() {
+    let report = sim("run @base-kraft.yaml --seed 1 --fault 'kill broker1' --min-availability 99.9%", true, 1);
+    line_with(&report, &["  Fix ", "availability ", "It still misses --min-availability 99.9%.", "Price: "]);
+}
+
+#[test]
+fn a_split_brain_gets_no_fix_for_another_figure() {
+    let report = sim(&format!("run {TWO_SITES} --seed 1 --fault 'link-down controller' --deny split-brain"), true, 1);
+    line_with(&report, &["  Fix ", "None."]);
+}
+
+#[test]
+fn a_known_bug_gets_its_workaround() {
+    assert_contains(&working_fix("run @client-misses-the-move.yaml"), &["metadata.recovery.strategy=rebootstrap"]);
+}
+
+#[test]
+fn an_operator_stops_a_leader_that_is_cut_off_from_its_followers() {
+    let cut = "run @base-kraft.yaml --fault 'cut k1 k2,k3 for 3m'";
+    assert_contains(&working_fix(&format!("{cut} --max-outage 35s")), &["Stop the leader of orders-0", "offline"]);
+
+    // The controlled shutdown ends the stall, and no timeout does.
+    let report = sim(&format!("{cut} --seed 1 --fault 'stop broker1 at 20s for 170s'"), false, 0);
+    assert!(!line_with(&report, &["  Why "]).contains("replica.lag.time.max.ms"), "{report}");
+}
+
+#[test]
+fn the_fourth_fault_is_named_and_a_gate_keeps_the_fix() {
+    let report = sim("run @fourth-fault.yaml --max-outage 35s", true, 1);
+    assert_contains(report.lines().next().unwrap(), &["broker4 was killed"]);
+    line_with(&report, &["  Fix ", "Rerun: write outage "]);
+}
+
+#[test]
+fn a_forced_election_is_in_the_headline_the_cause_and_the_story() {
+    let report = sim("explain @deleted-znode.yaml --seed 714 --start-up-seed 89 --deny split-brain", false, 1);
+    for place in ["Verdict", "Cause", "  +0.000  "] {
+        line_with(&report, &[place, "operator deleted /controller"]);
+    }
+}
+
+#[test]
+fn a_wrong_clock_that_deletes_the_logs_is_a_finding() {
+    let report = sim("run @base-kraft.yaml --fault 'clock-jump broker1 8d for 6m'", false, 0);
+    assert_contains(report.lines().next().unwrap(), &["DEGRADED  Retention deleted", "broker1 had a wrong clock"]);
+    sim("run @base-kraft.yaml --fault 'clock-jump broker1 6d for 6m' --deny degraded", false, 0);
+}
+
+#[test]
+fn a_broker_that_cannot_resolve_zookeeper_is_not_blamed_on_its_kill() {
+    line_with(&sim("run @names-fail-after-restart.yaml --seed 1", false, 0), &["  Why ", "DNS"]);
+}
+
+#[test]
+fn a_slow_dual_write_has_a_cause_and_a_fix() {
+    assert_contains(&working_fix("run @slow-dual-write.yaml"), &["metadata.max.idle.interval.ms=5000"]);
+}
+
+#[test]
+fn the_warm_up_lasts_until_many_topics_exist() {
+    let load = "--topics 300 --partitions 1 --rate 30 --wan 40ms";
+    sim(&format!("run stretch-cluster {load} --fault 'wait until=reachable' --max-outage 0s"), false, 0);
+}
+
+#[test]
+fn other_seeds_are_tried_unless_one_is_named() {
+    // The outage depends on the moment of the broker's last heartbeat.
+    let line = "run @base-kraft.yaml --fault 'kill broker1 for 20s' --max-outage 8s";
+    line_with(&sim(line, true, 0), &["  Seeds ", " of 4 other runs", "is FAIL: write outage of "]);
+    assert!(!sim(&format!("{line} --seed 0"), true, 0).contains("  Seeds "));
+}
+
+#[test]
+fn slow_reads_do_not_outvote_the_cause_of_the_longest_wait() {
+    let faults = "--fault 'pause consumer-dc-1 for 28s' --fault 'delay app 700ms at 39s for 2m'";
+    let report = sim(&format!("run @base-kraft.yaml {faults} --max-read-outage 20s"), false, 1);
+    line_with(&report, &["  Why ", "consumer-dc-1 was paused"]);
+}
+
+#[test]
+fn a_fault_that_prolongs_a_split_brain_is_blamed_too() {
+    let faults = "--fault 'pause controller for 30s' --fault 'pause controller at 15s for 60s'";
+    let report = sim(&format!("run {TWO_SITES} {faults} --deny split-brain -v"), false, 1);
+    line_with(&report, &["still acted as controller", "The faults were f0 ", " and f1 "]);
+}
