@@ -4,6 +4,7 @@
 
 #![expect(clippy::print_stdout, reason = "each property reports how many cases exercised it")]
 
+mod answers;
 mod audit;
 mod cluster;
 mod harness;

@@ -1,0 +1,122 @@
+//! Fuzzes the program's answers: asks it random questions as a user does, and looks for contradictions in its output.
+//!
+//! `PROPERTY_SEEDS` selects the questions, `ANSWERS_ONLY` the properties, and `ANSWERS_PROGRAM` another build of `sim`.
+
+mod agreement;
+mod blame;
+mod conservation;
+mod files;
+mod fix;
+mod gates;
+mod phrases;
+mod question;
+mod quiet;
+
+use std::collections::BTreeMap;
+use std::env;
+use std::ops::Range;
+
+use sweeps::property_seeds;
+
+use self::question::{Answer, Question};
+
+/// A property's result on one question; an error is a counterexample.
+type Checked = Result<Outcome, String>;
+type Property = (&'static str, fn(&Question, &Answer) -> Checked);
+
+#[derive(PartialEq, Eq)]
+enum Outcome {
+    Holds,
+    DoesNotApply,
+}
+
+#[derive(Default)]
+struct Tally {
+    applied: u64,
+    failed: u64,
+}
+
+const PROPERTIES: [Property; 6] = [
+    ("gates", gates::check),
+    ("fix", fix::check),
+    ("blame", blame::check_blamed),
+    ("story", blame::check_story),
+    ("one-answer", agreement::check),
+    ("conservation", conservation::check),
+];
+
+#[test]
+fn the_program_does_not_contradict_itself() {
+    fuzz(property_seeds(24, 96), Question::generate, &PROPERTIES);
+}
+
+#[test]
+fn a_cluster_without_faults_passes_or_names_a_cause() {
+    fuzz(property_seeds(6, 24), quiet::question, &[("quiet", quiet::check)]);
+}
+
+fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property]) {
+    let only = env::var_os("ANSWERS_ONLY").map(|names| names.to_string_lossy().into_owned());
+    let is_selected = |name: &str| only.as_ref().is_none_or(|only| only.split(',').any(|wanted| wanted == name));
+    let mut tallies: BTreeMap<&str, Tally> = BTreeMap::new();
+    let (mut red, mut with_cause, mut with_fix) = (0, 0, 0);
+
+    for seed in seeds.clone() {
+        let question = generate(seed);
+        let answer = question.ask().unwrap_or_else(|why| panic!("{question}: {why}"));
+        // A program that said nothing would never contradict itself.
+        if answer.is_red() {
+            red += 1;
+            with_cause += u64::from(answer.cause().is_some());
+            with_fix += u64::from(fix::works(&question, &answer));
+        }
+
+        let mut has_failed = false;
+        for &(name, check) in properties.iter().filter(|(name, _)| is_selected(name)) {
+            let tally = tallies.entry(name).or_default();
+            let checked = check(&question, &answer);
+            tally.applied += u64::from(checked != Ok(Outcome::DoesNotApply));
+            let Err(why) = checked else { continue };
+            // Shrinking takes many runs, and further counterexamples often have the same cause.
+            let (smallest, why) =
+                if tally.failed == 0 { shrink(&question, why, check) } else { (question.clone(), why) };
+            println!("{name}: {why}\n  {smallest}");
+            tally.failed += 1;
+            has_failed = true;
+        }
+        if !has_failed {
+            std::fs::remove_dir_all(&question.directory).unwrap();
+        }
+    }
+
+    println!("seeds {seeds:?}: {red} red, {with_cause} of them with a cause, {with_fix} with a working fix");
+    for (name, Tally { applied, failed }) in &tallies {
+        println!("{name}: {failed} counterexamples in {applied} cases");
+    }
+    assert!(tallies.values().all(|tally| tally.failed == 0), "see the counterexamples above");
+    if seeds.count() >= 24 {
+        assert!(tallies.values().all(|tally| tally.applied > 0), "a property applied to no case");
+        assert!(with_cause * 2 >= red && with_fix * 10 >= red, "too few red runs have a cause and a working fix");
+    }
+}
+
+/// Removes faults and gates for as long as the property fails.
+fn shrink(question: &Question, mut why: String, check: fn(&Question, &Answer) -> Checked) -> (Question, String) {
+    let mut smallest = question.clone();
+    let mut try_to = |smaller: Question, smallest: &mut Question| {
+        if let Ok(answer) = smaller.ask()
+            && let Err(reason) = check(&smaller, &answer)
+        {
+            (*smallest, why) = (smaller, reason);
+        }
+    };
+    for fault in &question.faults {
+        try_to(smallest.with_faults(|other| other != fault), &mut smallest);
+    }
+    for index in (0..question.gates.len()).rev() {
+        let mut smaller = smallest.clone();
+        smaller.gates.remove(index);
+        try_to(smaller, &mut smallest);
+    }
+    (smallest, why)
+}

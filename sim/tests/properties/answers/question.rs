@@ -1,0 +1,184 @@
+//! A command line on a generated cluster, and the program's answer to it.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::ops::Deref;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+use std::rc::Rc;
+use std::{env, fmt};
+
+use models::random::{Purpose, Random, named};
+use serde_json::Value;
+
+use super::files::Cluster;
+use super::gates::Gate;
+use super::phrases::{self, Phrase};
+use crate::common::{FIX_RERUNS, program};
+use crate::properties::harness::Report;
+
+#[derive(Clone)]
+pub(super) struct Question {
+    pub(super) seed: u64,
+    /// The working directory, which has the cluster's files.
+    pub(super) directory: PathBuf,
+    pub(super) options: Vec<String>,
+    pub(super) faults: Vec<Phrase>,
+    pub(super) gates: Vec<Gate>,
+    /// The answers to its variations, several of which more than one property needs.
+    variations: Rc<RefCell<BTreeMap<String, Answer>>>,
+}
+
+/// The JSON report of a run.
+#[derive(Clone)]
+pub(super) struct Answer(Rc<Report>);
+
+impl Question {
+    pub(super) fn generate(seed: u64) -> Self {
+        let random = &mut Random::new(seed, Purpose::Schedule, named("answers"));
+        let cluster = Cluster::generate(random);
+        let mut question = Self::about(&cluster, "answers", seed);
+        question.options.push(format!("--rate={}", random.within(3, 6)));
+        question.faults = phrases::generate(&cluster, random);
+        question.gates = Gate::generate(random);
+        question
+    }
+
+    /// Writes a cluster's files, and returns a question without faults or gates.
+    pub(super) fn about(cluster: &Cluster, name: &str, seed: u64) -> Self {
+        let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-{seed}"));
+        if directory.exists() {
+            std::fs::remove_dir_all(&directory).unwrap();
+        }
+        cluster.write(&directory);
+        let options = vec![
+            "--cluster=conf".to_owned(),
+            format!("--kafka-version={}", cluster.version),
+            "--topics=1".to_owned(),
+            format!("--partitions={}", cluster.partitions),
+        ];
+        Self { seed, directory, options, faults: Vec::new(), gates: Vec::new(), variations: Rc::default() }
+    }
+
+    pub(super) fn with_faults(&self, keeps: impl FnMut(&Phrase) -> bool) -> Self {
+        let mut other = self.clone();
+        other.faults.retain(keeps);
+        other
+    }
+
+    /// Returns the arguments, except for the seed.
+    pub(super) fn arguments(&self) -> Vec<String> {
+        let mut words = Vec::from_iter(self.faults.iter().map(|fault| format!("--fault={fault}")));
+        if self.faults.is_empty() {
+            // Without any phrase, the seed would generate faults.
+            words.push("--fault=wait until=reachable at 30s".to_owned());
+        }
+        words.extend(self.options.iter().cloned());
+        words.extend(self.gates.iter().map(Gate::to_string));
+        words
+    }
+
+    /// Returns the program, set not to search for fixes.
+    pub(super) fn program(&self) -> Command {
+        let mut sim = env::var_os("ANSWERS_PROGRAM").map_or_else(program, Command::new);
+        sim.current_dir(&self.directory).env_remove("GITHUB_ACTIONS").env(FIX_RERUNS, "0");
+        sim
+    }
+
+    fn command(&self, subcommand: &str) -> Command {
+        let mut sim = self.program();
+        sim.arg(subcommand).args(self.arguments()).arg(format!("--seed={}", self.seed));
+        sim
+    }
+
+    /// Puts the question to a subcommand.
+    pub(super) fn output(&self, subcommand: &str, flags: &[&str]) -> Output {
+        self.command(subcommand).args(flags).output().unwrap()
+    }
+
+    /// Returns the whole answer, with observations and fixes.
+    pub(super) fn ask(&self) -> Result<Answer, String> {
+        let mut sim = self.command("run");
+        sim.args(["--format=json", "--record=run.flt"]).env_remove(FIX_RERUNS);
+        Ok(Answer(Report::of(&sim.output().unwrap())?.into()))
+    }
+
+    /// Returns only the verdict and its figures.
+    pub(super) fn measure(&self) -> Result<Answer, String> {
+        if let Some(known) = self.variations.borrow().get(&self.to_string()) {
+            return Ok(known.clone());
+        }
+        let output = self.output("run", &["--format=json", "--no-observations", "--record=other.flt"]);
+        let answer = Answer(Report::of(&output)?.into());
+        self.variations.borrow_mut().insert(self.to_string(), answer.clone());
+        Ok(answer)
+    }
+}
+
+impl fmt::Display for Question {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "cd {} && sim run --seed={}", self.directory.display(), self.seed)?;
+        for word in self.arguments() {
+            if word.contains(' ') { write!(f, " '{word}'") } else { write!(f, " {word}") }?;
+        }
+        Ok(())
+    }
+}
+
+impl Answer {
+    pub(super) fn line(&self, kind: &'static str) -> &Value {
+        self.of_type(kind).next().unwrap_or(&Value::Null)
+    }
+
+    /// Returns whether the run fails the command.
+    pub(super) fn is_red(&self) -> bool {
+        self.line("end")["exit"] == 1
+    }
+
+    pub(super) fn headline(&self) -> &str {
+        word(&self.line("headline")["summary"])
+    }
+
+    /// Returns a field of the summary; 0 if it is null.
+    pub(super) fn figure(&self, name: &str) -> u64 {
+        self.summary().get(name).unwrap_or_else(|| panic!("the summary has no {name}")).as_u64().unwrap_or(0)
+    }
+
+    pub(super) fn has_effect(&self, id: &str) -> bool {
+        list(&self.summary()["effects"]).iter().any(|effect| effect["id"] == id)
+    }
+
+    /// Returns the first cause, unless it is unknown.
+    pub(super) fn cause(&self) -> Option<&Value> {
+        list(&self.summary()["causes"]).first().filter(|cause| cause["id"] != "stuck" && cause["id"] != "violation")
+    }
+
+    /// Returns the planned start of the fault with an id.
+    pub(super) fn start_ms(&self, id: u64) -> Option<u64> {
+        let fault = list(&self.line("run")["schedule"]).iter().find(|fault| fault["fault"] == id)?;
+        Some(number(&fault["at_ns"]) / 1_000_000)
+    }
+}
+
+impl Deref for Answer {
+    type Target = Report;
+
+    fn deref(&self) -> &Report {
+        &self.0
+    }
+}
+
+/// Returns the items of an array; none if the field is absent.
+pub(super) fn list(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+#[track_caller]
+pub(super) fn word(value: &Value) -> &str {
+    value.as_str().expect("the field is text")
+}
+
+#[track_caller]
+pub(super) fn number(value: &Value) -> u64 {
+    value.as_u64().expect("the field is a number")
+}
