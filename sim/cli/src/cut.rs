@@ -77,7 +77,9 @@ impl CutArgs {
         remarks.extend(scenario.drop_schedule_expectations());
         // An import expects the cluster to end as it began. The user has not asked for that, and the invariants know
         // what a permanent fault or a step leaves possible.
-        if command_line::is_given("cluster") && scenario.expect.at_end == scenario.expect.steady_state {
+        let has_scenario = ["scenario", "run"].into_iter().any(command_line::is_given);
+        if command_line::is_given("cluster") && !has_scenario && scenario.expect.at_end == scenario.expect.steady_state
+        {
             scenario.expect.at_end.clear();
         }
         let mut changed = match &self.cut {
