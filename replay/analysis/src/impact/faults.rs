@@ -15,6 +15,7 @@ use super::parts::{Blamed, CauseParts};
 use super::stall::SAMPLE;
 use super::state::Absence;
 use crate::timeline::faults::ActiveFaults;
+use crate::timeline::metadata::is_wait;
 
 /// Kinds of fault that make a disk return errors.
 pub(super) const DISK_ERRORS: &[&str] = &["fail-disk", "fill-disk"];
@@ -85,6 +86,11 @@ impl Faults {
 
     pub(super) fn is_any_active(&self) -> bool {
         self.active.values().next().is_some()
+    }
+
+    /// Returns whether any fault has begun, or a step that does more than wait.
+    pub(super) fn has_disturbed(&self) -> bool {
+        self.all.values().any(|fault| !is_wait(&fault.kind))
     }
 
     pub(super) fn is_active(&self, id: FaultId) -> bool {

@@ -51,8 +51,15 @@ fn the_program_does_not_contradict_itself() {
 }
 
 #[test]
+fn requests_that_queue_at_a_distant_broker_have_a_cause() {
+    let question = quiet::queueing();
+    let answer = question.measure().unwrap();
+    assert_eq!(answer.cause().map(|cause| &cause["id"]), Some(&"overload".into()), "{}", answer.headline());
+}
+
+#[test]
 fn a_cluster_without_faults_passes_or_names_a_cause() {
-    fuzz(property_seeds(6, 24), quiet::question, &[("quiet", quiet::check)]);
+    fuzz(property_seeds(6, 40), quiet::question, &[("quiet", quiet::check)]);
 }
 
 fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property]) {

@@ -8,11 +8,20 @@ use super::{Checked, Outcome};
 use crate::properties::harness::ensure;
 
 pub(super) fn question(seed: u64) -> Question {
+    generate("quiet", seed)
+}
+
+/// Returns a cluster whose sites are 85 ms apart, and whose producers send faster than a leader replicates.
+pub(super) fn queueing() -> Question {
+    generate("queueing", 22)
+}
+
+fn generate(name: &str, seed: u64) -> Question {
     let random = &mut Random::new(seed, Purpose::Schedule, named("quiet"));
     let mut cluster = Cluster::generate(random);
     cluster.brokers = random.log_uniform(3, 24);
     cluster.partitions = random.log_uniform(1, 1_000);
-    let mut question = Question::about(&cluster, "quiet", seed);
+    let mut question = Question::about(&cluster, name, seed);
     question.options.push(format!("--rate={}", random.log_uniform(1, 40)));
     question.options.push(format!("--wan={}ms", random.log_uniform(1, 300)));
     question

@@ -82,14 +82,15 @@ impl Diagnosis<'_> {
         let flush = self.leading(wait).filter(|it| it.is_flushing).and_then(|_| self.disk(leader, since));
         let harms = [self.link(client, leader, since), flush].into_iter().flatten().map(|it| (it.cost, it.chain()));
         let slowest = harms.chain(replication.map(|(chain, cost)| (cost, chain))).max_by_key(|(cost, _)| *cost);
+        let is_flowing = || self.state.last_acks.get(&(client, leader)).is_some_and(|at| self.state.now - *at < STALL);
         let found = match (slowest, request) {
             (Some((_, chain)), _) if chain.is_known() => Some(chain),
             (None, Some(Request::Backoff(_, pause))) if pause >= LONG_BACKOFF => {
                 Some(Reason::RetryBackoff { client }.into())
             }
-            (_, Some(Request::Saturated(_)))
-                if self.state.last_acks.get(&(client, leader)).is_some_and(|at| self.state.now - *at < STALL) =>
-            {
+            (_, Some(Request::Saturated(_))) if is_flowing() => Some(Reason::Backlog { client }.into()),
+            // Requests also queue at the broker, each for its round of replication, before the client has to hold any back.
+            (Some(_), Some(Request::Broker(_))) if is_flowing() && !self.state.faults.has_disturbed() => {
                 Some(Reason::Backlog { client }.into())
             }
             (slowest, _) => {
