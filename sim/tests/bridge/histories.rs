@@ -128,6 +128,8 @@ fn a_run_whose_only_fault_had_no_effect_says_that_it_tested_nothing() {
     };
     line(&check("no effect: `cut` matched no packet"), "the run tested nothing");
     assert!(!check("skipped: kill broker1").contains("tested nothing"));
+    let report = check("no effect: clients should not notice\nrecorded failure: INC-4711");
+    assert!(!report.contains("tested nothing") && !report.contains("not observable"), "{report}");
 }
 
 #[test]

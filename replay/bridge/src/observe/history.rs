@@ -19,15 +19,16 @@ use thiserror::Error;
 use super::format1;
 use super::names::{Partition, ProtocolError};
 use super::state::{LogBatch, MetadataRecord, PartitionState};
+use super::stored_header::StoredHeader;
 
 /// Version of the format that is written. Older ones are read too.
-pub const FORMAT: u32 = 3;
+pub const FORMAT: u32 = 4;
 /// Maximum length of a run. Later entries are rejected.
 const MAX_RUN_LENGTH: Span = Span::from_secs(24 * 3_600);
 
 /// Metadata of the whole run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "StoredHeader", into = "StoredHeader")]
 pub struct Header {
     /// [`FORMAT`].
     pub history: u32,

@@ -20,6 +20,7 @@ pub mod record;
 pub mod requests;
 pub mod setup;
 pub mod state;
+mod stored_header;
 pub mod tasks;
 pub mod translate;
 pub mod watch;

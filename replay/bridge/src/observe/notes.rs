@@ -1,11 +1,15 @@
 //! Facts about a run that the released history header has no fields for.
 //!
-//! Each is a line in the description of the header's scenario. Only this module knows how such a line starts.
+//! A file has a field for them. In the released type, each is a line in the description of the scenario, and only this
+//! module knows how such a line starts.
 
+use faultline_invariants::Invariant;
 use faultline_scenario::Scenario;
+use serde::{Deserialize, Serialize};
 
 /// The kind of a line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Note {
     /// The id of the failure that the run is meant to reproduce: a gate, an invariant, an expectation or [`PASSED`].
     Failure,
@@ -64,18 +68,50 @@ pub fn append(scenario: &mut Scenario, lines: impl IntoIterator<Item = String>) 
     scenario.description = Vec::from_iter(old.chain(lines)).join("\n");
 }
 
+/// Removes the notes from a scenario's description, and returns them.
+pub(super) fn take(scenario: &mut Scenario) -> Vec<(Note, String)> {
+    let notes =
+        Vec::from_iter(scenario.description.lines().filter_map(parse).map(|(note, text)| (note, text.to_owned())));
+    if !notes.is_empty() {
+        let own = scenario.description.lines().filter(|line| parse(line).is_none());
+        scenario.description = Vec::from_iter(own).join("\n");
+    }
+    notes
+}
+
 /// Quotes the lines of a user's description that would read as notes.
 pub fn escape(scenario: &mut Scenario) {
-    use Note::{Failure, Measured, Mismatch, NoEffect, OtherRoles, Skipped, Substitute, Unlikely};
-    let all = [Failure, Skipped, NoEffect, OtherRoles, Mismatch, Substitute, Measured, Unlikely];
+    quote(scenario, |_, _| true);
+}
+
+/// Quotes the lines of an older history that would change its verdict, although no run writes such a note.
+pub(super) fn escape_malformed(scenario: &mut Scenario) {
+    quote(scenario, |note, text| match note {
+        Note::NoEffect => !text.starts_with('`'),
+        // The id of an expectation has its section before a dot.
+        Note::Failure => {
+            let is_id = [PASSED, "PANIC"].contains(&text) || text.starts_with("--") || text.contains('.');
+            !is_id && Invariant::named(text).is_none()
+        }
+        _ => false,
+    });
+}
+
+fn quote(scenario: &mut Scenario, is_users: impl Fn(Note, &str) -> bool) {
     let mut escaped = String::new();
     for line in scenario.description.split_inclusive('\n') {
-        if all.iter().any(|note| note.text(line).is_some()) {
+        if parse(line).is_some_and(|(note, text)| is_users(note, text.trim_end())) {
             escaped.push_str("> ");
         }
         escaped.push_str(line);
     }
     scenario.description = escaped;
+}
+
+fn parse(line: &str) -> Option<(Note, &str)> {
+    use Note::{Failure, Measured, Mismatch, NoEffect, OtherRoles, Skipped, Substitute, Unlikely};
+    let all = [Failure, Skipped, NoEffect, OtherRoles, Mismatch, Substitute, Measured, Unlikely];
+    all.into_iter().find_map(|note| Some((note, note.text(line)?)))
 }
 
 #[test]
