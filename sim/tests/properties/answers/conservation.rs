@@ -8,7 +8,10 @@ use crate::properties::harness::ensure;
 
 pub(super) fn check(question: &Question, answer: &Answer) -> Checked {
     // A run that stops at a violation has no final read, and an operator may delete any record.
-    let has_deletion = question.faults.iter().any(|fault| fault.to_string().starts_with("delete-records"));
+    let has_deletion = question
+        .faults
+        .iter()
+        .any(|fault| ["delete-records", "delete-topic"].iter().any(|kind| fault.text.starts_with(kind)));
     if answer.has_effect("stopped") || has_deletion {
         return Ok(Outcome::DoesNotApply);
     }

@@ -8,6 +8,16 @@ use crate::common::write;
 
 const SITES: [&str; 3] = ["north", "south", "west"];
 
+/// A part of a cluster that some steps need, and that configuration files cannot state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Addition {
+    /// Broker 9, which is down until it is started.
+    SpareBroker,
+    DynamicQuorum,
+    /// Controllers to migrate to.
+    Migration,
+}
+
 pub(super) struct Cluster {
     pub(super) is_kraft: bool,
     pub(super) version: &'static str,
@@ -16,6 +26,7 @@ pub(super) struct Cluster {
     pub(super) brokers: u64,
     /// Number of partitions of the only topic.
     pub(super) partitions: u64,
+    pub(super) addition: Option<Addition>,
     replicas: u64,
     broker_options: &'static str,
     producer_options: &'static str,
@@ -31,6 +42,7 @@ impl Cluster {
             sites: &SITES,
             brokers: random.within(3, 5),
             partitions: random.within(1, 3),
+            addition: None,
             replicas: 3,
             broker_options: "min.insync.replicas=2",
             producer_options: "acks=all",
@@ -42,9 +54,33 @@ impl Cluster {
             4 => cluster.producer_options = "acks=1\nenable.idempotence=false",
             5 => cluster.producer_options = "request.timeout.ms=3000\ndelivery.timeout.ms=8000",
             6 => cluster.producer_options = "enable.idempotence=false",
+            7 => (cluster.replicas, cluster.broker_options) = (cluster.brokers, "min.insync.replicas=1"),
             _ => {}
         }
         cluster
+    }
+
+    /// Gives one cluster in eight an addition.
+    pub(super) fn vary(&mut self, random: &mut Random) {
+        self.addition = match random.below(16) {
+            0 => Some(Addition::SpareBroker),
+            1 if self.is_kraft => Some(Addition::DynamicQuorum),
+            1 => Some(Addition::Migration),
+            _ => return,
+        };
+        // The only release that has both a dynamic quorum and a migration.
+        self.version = "3.9.1";
+    }
+
+    /// Returns a scenario file that extends the import in `base` by the addition.
+    pub(super) fn extension(&self, base: &str) -> Option<String> {
+        let kafka = match self.addition? {
+            Addition::SpareBroker => "brokers: {9: {host: extra1, begins: by-hand, options: {broker.rack: north}}}",
+            Addition::DynamicQuorum => "initial_controllers: [101, 102, 103]",
+            Addition::Migration => "migration: {controllers: {101: extra1, 102: extra2, 103: extra3}}",
+        };
+        let hosts = [1, 2, 3].map(|id| format!("extra{id}: {{site: {}}}", self.site(id))).join(", ");
+        Some(format!("base: {base}\ntopology: {{hosts: {{{hosts}}}}}\ncluster: {{kafka: {{{kafka}}}}}\nexpect:\n"))
     }
 
     fn site(&self, number: u64) -> &str {

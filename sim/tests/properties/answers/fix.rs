@@ -24,6 +24,10 @@ fn applied(question: &Question, answer: &Answer, fix: &Value) -> Option<Question
     for postponed in list(&fix["postponed"]) {
         let start = answer.start_ms(number(&postponed["fault"]));
         let index = question.faults.iter().position(|fault| Some(fault.at_ms) == start)?;
+        // A phrase with several targets would have to be split.
+        if question.faults[index].text.matches("broker").count() > 1 {
+            return None;
+        }
         fixed.faults[index].at_ms = number(&postponed["at_ns"]) / 1_000_000;
     }
     if fixed.arguments() == question.arguments() { None } else { Some(fixed) }
@@ -57,7 +61,13 @@ pub(super) fn check(question: &Question, answer: &Answer) -> Checked {
             let part = smaller.options.remove(index);
             if !COMPANIONS.iter().any(|name| part.contains(name)) {
                 // The other settings may be invalid without it.
-                let passes = smaller.measure().is_ok_and(|without| !without.is_red());
+                let passes_with = |seed| {
+                    let mut other = smaller.clone();
+                    other.seed = seed;
+                    other.measure().is_ok_and(|without| !without.is_red())
+                };
+                // A fix must also help with the next two seeds.
+                let passes = (question.seed..question.seed + 3).all(passes_with);
                 ensure!(!passes, "{part} is needless in `{text}`");
             }
         }

@@ -104,7 +104,7 @@ pub(super) fn check(question: &Question, answer: &Answer) -> Checked {
     ensure!(answer.is_red() == must_fail, "the figures do not give exit status {}: {}", answer.exit, answer.headline());
     ensure!(!must_fail || answer.exit == 1, "the process exited with 0: {}", answer.headline());
 
-    let is_permanent = question.faults.iter().any(|fault| fault.to_string().contains("forever"));
+    let is_permanent = question.faults.iter().any(|fault| fault.text.contains("forever"));
     if !is_violated && (is_permanent || answer.summary()["recovered"] == false) {
         check_open_outages(question, answer)?;
     }

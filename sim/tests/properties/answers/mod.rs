@@ -3,6 +3,7 @@
 //! `PROPERTY_SEEDS` selects the questions, `ANSWERS_ONLY` the properties, and `ANSWERS_PROGRAM` another build of `sim`.
 
 mod agreement;
+mod audit;
 mod blame;
 mod conservation;
 mod files;
@@ -36,13 +37,15 @@ struct Tally {
     failed: u64,
 }
 
-const PROPERTIES: [Property; 6] = [
+const PROPERTIES: [Property; 8] = [
     ("gates", gates::check),
     ("fix", fix::check),
     ("blame", blame::check_blamed),
     ("story", blame::check_story),
     ("one-answer", agreement::check),
+    ("audit", audit::check),
     ("conservation", conservation::check),
+    ("description", quiet::check_description),
 ];
 
 #[test]
@@ -70,7 +73,14 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
 
     for seed in seeds.clone() {
         let question = generate(seed);
-        let answer = question.ask().unwrap_or_else(|why| panic!("{question}: {why}"));
+        let answer = match question.ask() {
+            Ok(answer) => answer,
+            Err(why) => {
+                println!("no answer: {why}\n  {question}");
+                tallies.entry("no answer").or_default().failed += 1;
+                continue;
+            }
+        };
         // A program that said nothing would never contradict itself.
         if answer.is_red() {
             red += 1;

@@ -1,12 +1,10 @@
 //! Generates the values of `--fault`.
 
-use std::fmt;
-
 use models::random::Random;
 use scenarios::fault::Kind;
 use scenarios::operation::table::StepKind;
 
-use super::files::Cluster;
+use super::files::{Addition, Cluster};
 
 /// The faults that users ask about most. They also do the most harm, so they are half of all faults.
 const COMMON: &[&str] =
@@ -41,7 +39,7 @@ const LASTING: &[&str] = &[
     "clock-strobe SERVER 5s period=2s",
 ];
 const EVENTS: &[&str] = &["restart PROCESS", "damage-indexes BROKER", "reset-connections ROUTE"];
-const ZOOKEEPER_EVENTS: &[&str] = &["auth-failed BROKER", "delete-controller"];
+const ZOOKEEPER_EVENTS: &[&str] = &["auth-failed BROKER", "delete-controller", "reconfigure zookeeper=3 for 40s"];
 const STEPS: &[&str] = &[
     "set-config topic=topic-0 min.insync.replicas=1",
     "elect-leaders preferred",
@@ -54,56 +52,81 @@ const STEPS: &[&str] = &[
     "replace-broker broker2 timeout=60s",
     "add-partitions topic=topic-0 count=4",
     "delete-records topic=topic-0",
+    "delete-topic topic=topic-0; create-topic topic=topic-0",
     "rolling-restart timeout=60s",
+    "rolling-upgrade RELEASE timeout=60s; finalize-upgrade timeout=60s",
     "wait until=no-under-replicated timeout=60s",
 ];
-/// The kinds that need more than these clusters have, or an earlier step.
-const NOT_GENERATED: &[(&str, &str)] = &[
-    ("fail-over fail-back redirect", "a second cluster"),
-    ("start add-broker", "a spare process"),
-    ("add-controller remove-controller upgrade-kraft-version", "a dynamic quorum"),
-    ("migrate roll-back-migration", "controllers to migrate to"),
-    ("rolling-upgrade finalize-upgrade", "a later release"),
-    ("delete-topic create-topic reconfigure", "a ledger with two histories of one partition"),
-];
+/// Faults that do harm only together. Each follows the last within seconds.
+const ZOOKEEPER_SEQUENCE: &[&str] = &["delay controller zookeepers 2500ms for 40s", "delete-controller"];
+const SEQUENCE: &[&str] = &["stop ALL-BUT-FIRST for 90s", "kill broker1 for 50s"];
+const SPARE_STEPS: &[&str] = &["add-broker 9 timeout=60s", "start broker9"];
+const QUORUM_EVENTS: &[&str] = &["remove-controller controller103", "add-controller controller103"];
+const MIGRATIONS: &[&str] = &["migrate timeout=90s", "migrate dual-write timeout=90s; roll-back-migration timeout=90s"];
+/// Needs a static quorum, and Kafka 4.1.
+const QUORUM_UPGRADE: &str = "upgrade-kraft-version";
+/// The kinds that need a second cluster.
+const NOT_GENERATED: [&str; 3] = ["fail-over", "fail-back", "redirect"];
 
-/// A fault or a step.
+/// A fault, or steps that are valid only together, separated by semicolons.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Phrase {
-    text: String,
+    pub(super) text: String,
     /// Its start, which also identifies it in a report.
     pub(super) at_ms: u64,
 }
 
-impl fmt::Display for Phrase {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} at {}ms", self.text, self.at_ms)
+impl Phrase {
+    pub(super) fn flags(&self) -> impl Iterator<Item = String> {
+        self.text.split("; ").map(|part| format!("--fault={part} at {}ms", self.at_ms))
     }
 }
 
 /// Generates one to eight faults and steps, in order of time.
 pub(super) fn generate(cluster: &Cluster, random: &mut Random) -> Vec<Phrase> {
+    let together = match (cluster.addition, random.below(24)) {
+        (Some(Addition::SpareBroker), _) => vec![*random.pick(SPARE_STEPS)],
+        (Some(Addition::Migration), _) => vec![*random.pick(MIGRATIONS)],
+        (Some(Addition::DynamicQuorum), _) => QUORUM_EVENTS.to_vec(),
+        (None, 0 | 1) if !cluster.is_kraft => ZOOKEEPER_SEQUENCE.to_vec(),
+        (None, 0 | 1) if cluster.version == "4.1.1" => vec![QUORUM_UPGRADE],
+        (None, 2) => SEQUENCE.to_vec(),
+        (None, _) => Vec::new(),
+    };
+
+    // A migration takes no other step.
+    let mut steps = if cluster.addition == Some(Addition::Migration) { Vec::new() } else { STEPS.to_vec() };
+    let mut templates = Vec::new();
+    for _ in together.len()..*random.pick(&[1, 1, 2, 2, 3, 3, 4, 5, 6, 8]) {
+        templates.push(template(cluster, &mut steps, random));
+    }
+    let place = random.within(0, templates.len() as u64) as usize;
+    templates.splice(place..place, together.into_iter().map(str::to_owned));
+
     let mut phrases = Vec::new();
-    let mut steps = STEPS.to_vec();
     let mut at_ms = 2_000;
-    for _ in 0..*random.pick(&[1, 1, 2, 2, 3, 3, 4, 5, 6, 8]) {
-        let template = match random.below(16) {
-            0..8 => format!("{} {}", random.pick(COMMON), duration(random)),
-            8..12 => format!("{} {}", random.pick(LASTING), duration(random)),
-            12 | 13 => {
-                let step = steps.remove(random.below(steps.len() as u64) as usize);
-                // Only one step can remove a broker.
-                steps.retain(|other| !(step.contains("broker3") && other.contains("broker3")));
-                step.to_owned()
-            }
-            14 if !cluster.is_kraft => (*random.pick(ZOOKEEPER_EVENTS)).to_owned(),
-            _ => (*random.pick(EVENTS)).to_owned(),
-        };
+    for template in templates {
         at_ms += random.log_uniform(20, 30_000);
         let words = Vec::from_iter(template.split(' ').map(|word| fill(word, cluster, random)));
         phrases.push(Phrase { text: words.join(" "), at_ms });
     }
     phrases
+}
+
+/// Generates a fault, or takes one of the remaining `steps`.
+fn template(cluster: &Cluster, steps: &mut Vec<&str>, random: &mut Random) -> String {
+    match random.below(16) {
+        0..8 => format!("{} {}", random.pick(COMMON), duration(random)),
+        8..12 => format!("{} {}", random.pick(LASTING), duration(random)),
+        12 | 13 if !steps.is_empty() => {
+            let step = steps.remove(random.below(steps.len() as u64) as usize);
+            // Only one step can remove a broker.
+            steps.retain(|other| !(step.contains("broker3") && other.contains("broker3")));
+            step.to_owned()
+        }
+        14 if !cluster.is_kraft => (*random.pick(ZOOKEEPER_EVENTS)).to_owned(),
+        _ => (*random.pick(EVENTS)).to_owned(),
+    }
 }
 
 fn duration(random: &mut Random) -> String {
@@ -127,16 +150,20 @@ fn fill(word: &str, cluster: &Cluster, random: &mut Random) -> String {
         ("ROUTE", 2) => format!("broker{id} broker{}", id % cluster.brokers + 1),
         ("ROUTE", 3) | ("SITE", _) => (*random.pick(cluster.sites)).to_owned(),
         ("PROCESS" | "SERVER" | "BROKER" | "ROUTE", _) => format!("broker{id}"),
+        ("ALL-BUT-FIRST", _) => Vec::from_iter((2..=cluster.brokers).map(|id| format!("broker{id}"))).join(" "),
+        ("RELEASE", _) => format!("version={}", if cluster.is_kraft { "4.2.0" } else { "3.9.2" }),
         _ => word.to_owned(),
     }
 }
 
 #[test]
 fn every_kind_of_fault_and_step_is_generated_or_has_a_reason() {
-    let templates = [COMMON, LASTING, EVENTS, ZOOKEEPER_EVENTS, STEPS].concat();
+    let templates =
+        [COMMON, LASTING, EVENTS, ZOOKEEPER_EVENTS, STEPS, SPARE_STEPS, QUORUM_EVENTS, MIGRATIONS, &[QUORUM_UPGRADE]]
+            .concat()
+            .join("; ");
     for kind in Kind::ALL.iter().map(|kind| kind.word).chain(StepKind::ALL.iter().map(|kind| kind.word)) {
-        let is_generated = templates.iter().any(|template| template.split(' ').next() == Some(kind));
-        let is_exempt = NOT_GENERATED.iter().any(|(kinds, _)| kinds.split(' ').any(|exempt| exempt == kind));
-        assert_ne!(is_generated, is_exempt, "{kind}");
+        let is_generated = templates.split("; ").any(|template| template.split(' ').next() == Some(kind));
+        assert_ne!(is_generated, NOT_GENERATED.contains(&kind), "{kind}");
     }
 }

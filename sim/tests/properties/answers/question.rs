@@ -14,8 +14,11 @@ use serde_json::Value;
 use super::files::Cluster;
 use super::gates::Gate;
 use super::phrases::{self, Phrase};
-use crate::common::{FIX_RERUNS, program};
+use crate::common::{FIX_RERUNS, all_output, program, write};
 use crate::properties::harness::Report;
+
+/// The file of an imported cluster.
+pub(super) const BASE: &str = "base.yaml";
 
 #[derive(Clone)]
 pub(super) struct Question {
@@ -36,7 +39,8 @@ pub(super) struct Answer(Rc<Report>);
 impl Question {
     pub(super) fn generate(seed: u64) -> Self {
         let random = &mut Random::new(seed, Purpose::Schedule, named("answers"));
-        let cluster = Cluster::generate(random);
+        let mut cluster = Cluster::generate(random);
+        cluster.vary(random);
         let mut question = Self::about(&cluster, "answers", seed);
         question.options.push(format!("--rate={}", random.within(3, 6)));
         question.faults = phrases::generate(&cluster, random);
@@ -57,7 +61,27 @@ impl Question {
             "--topics=1".to_owned(),
             format!("--partitions={}", cluster.partitions),
         ];
-        Self { seed, directory, options, faults: Vec::new(), gates: Vec::new(), variations: Rc::default() }
+        let mut question =
+            Self { seed, directory, options, faults: Vec::new(), gates: Vec::new(), variations: Rc::default() };
+        if let Some(extension) = cluster.extension(BASE) {
+            question.extend_import(&extension);
+        }
+        question
+    }
+
+    /// Imports the cluster's files to [`BASE`], and asks about a scenario file that extends it instead.
+    pub(super) fn extend_import(&mut self, extension: &str) {
+        assert!(self.reads_files());
+        let imported = self.program().args(["import", "conf", &self.options[1]]).output().unwrap();
+        assert!(imported.status.success(), "{}", all_output(&imported));
+        write(&self.directory, BASE, imported.stdout);
+        write(&self.directory, "extended.yaml", extension);
+        self.options.splice(..2, ["extended.yaml".to_owned()]);
+    }
+
+    /// Returns whether the command names the configuration files, and not a scenario.
+    pub(super) fn reads_files(&self) -> bool {
+        self.options[0] == "--cluster=conf"
     }
 
     pub(super) fn with_faults(&self, keeps: impl FnMut(&Phrase) -> bool) -> Self {
@@ -68,7 +92,7 @@ impl Question {
 
     /// Returns the arguments, except for the seed.
     pub(super) fn arguments(&self) -> Vec<String> {
-        let mut words = Vec::from_iter(self.faults.iter().map(|fault| format!("--fault={fault}")));
+        let mut words = Vec::from_iter(self.faults.iter().flat_map(Phrase::flags));
         if self.faults.is_empty() {
             // Without any phrase, the seed would generate faults.
             words.push("--fault=wait until=reachable at 30s".to_owned());
@@ -100,7 +124,7 @@ impl Question {
     pub(super) fn ask(&self) -> Result<Answer, String> {
         let mut sim = self.command("run");
         sim.args(["--format=json", "--record=run.flt"]).env_remove(FIX_RERUNS);
-        Ok(Answer(Report::of(&sim.output().unwrap())?.into()))
+        Answer::of(&sim.output().unwrap())
     }
 
     /// Returns only the verdict and its figures.
@@ -109,7 +133,7 @@ impl Question {
             return Ok(known.clone());
         }
         let output = self.output("run", &["--format=json", "--no-observations", "--record=other.flt"]);
-        let answer = Answer(Report::of(&output)?.into());
+        let answer = Answer::of(&output)?;
         self.variations.borrow_mut().insert(self.to_string(), answer.clone());
         Ok(answer)
     }
@@ -126,6 +150,10 @@ impl fmt::Display for Question {
 }
 
 impl Answer {
+    pub(super) fn of(output: &Output) -> Result<Self, String> {
+        Ok(Self(Report::of(output)?.into()))
+    }
+
     pub(super) fn line(&self, kind: &'static str) -> &Value {
         self.of_type(kind).next().unwrap_or(&Value::Null)
     }
