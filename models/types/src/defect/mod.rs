@@ -73,6 +73,10 @@ pub struct DefectInfo {
 #[doc(hidden)]
 pub fn description(defect: Defect) -> String {
     let mut text = table::documentation(defect).trim().to_owned();
+    // Few descriptions have a link, and `--deny` and `--allow` load them all.
+    if !text.contains("[`Defect::") {
+        return text;
+    }
     for other in Defect::ALL {
         text = text.replace(&format!("[`Defect::{other:?}`]"), &format!("`{other}`"));
     }
