@@ -226,7 +226,7 @@ fn the_audits_worst_read_outage_does_not_depend_on_the_seed() {
         let lines = crate::common::parse_lines(&report);
         for site in ["dc2 lost", "dc3 lost"] {
             let row = lines.iter().find(|line| line["failure"] == site).unwrap();
-            assert!(row["without_deliveries_ns"].as_u64().unwrap() > 55_000_000_000, "{row}");
+            assert!(row["read_outage_ns"].as_u64().unwrap() > 55_000_000_000, "{row}");
         }
     }
 }

@@ -1,6 +1,5 @@
 //! The sections below an audit's first screen, for the text and for the page.
 
-use faultline_analysis::impact::STALL;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::audit::analysis::Problem;
 use faultline_campaigns::audit::change::Change;
@@ -8,7 +7,6 @@ use faultline_campaigns::audit::failure::length;
 use faultline_campaigns::audit::search::{Fixed, Recommendation};
 use faultline_campaigns::audit::{Matrix, Outcome};
 use faultline_report::page::sheet::{Cell, Grid, Row, Tone};
-use faultline_report::report::answer::MAX_PASSING_READ_OUTAGE;
 use faultline_report::report::answer::Status;
 use faultline_report::report::numbers::percent;
 use faultline_report::report::scorecard::MoreMetrics;
@@ -209,17 +207,13 @@ fn cells(outcome: &Outcome, more: &MoreMetrics) -> [String; HEAD.len()] {
 }
 
 fn grid(title: String, matrix: &Matrix) -> Grid {
-    let row = |((outcome, more), silence): ((&Outcome, &MoreMetrics), &Span)| {
+    let row = |(outcome, more): (&Outcome, &MoreMetrics)| {
         let mut cells = cells(outcome, more).map(|text| Cell { text, ..Cell::default() });
-        // Stalled writes can hide a long stall of the reads.
-        if *silence > MAX_PASSING_READ_OUTAGE && more.read_outage().is_some_and(|it| it + STALL * 10 < *silence) {
-            cells[2].text += &format!(" ({} without deliveries)", about(*silence));
-        }
         cells[0].tone = outcome.status.into();
         cells[3].tone = if outcome.lost_records > 0 { Tone::Bad } else { Tone::None };
         cells[6].tone = outcome.meets_goal.map_or(Tone::None, |met| if met { Tone::Good } else { Tone::Bad });
         Row { name: outcome.failure.clone(), about: outcome.headline.clone(), cells: cells.into() }
     };
-    let rows = matrix.outcomes.iter().zip(&matrix.more).zip(&matrix.without_deliveries).map(row).collect();
+    let rows = matrix.outcomes.iter().zip(&matrix.more).map(row).collect();
     Grid { title, corner: "failure", head: HEAD.map(str::to_owned).into(), rows }
 }

@@ -233,7 +233,10 @@ fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunRes
         .iter()
         .filter(|stall| failure.isolated.is_none() || site(stall.producer) != failure.isolated);
     let before = impact.summary.phases.iter().find(|phase| phase.phase == Phase::Before);
-    let metrics = result.scorecard();
+    let mut metrics = result.scorecard();
+    // Only timing decides whether a record is acknowledged just before the failure, and then waits for the whole silence.
+    let without_deliveries = without_deliveries(impact);
+    metrics.more.read_outage_ns = metrics.more.read_outage_ns.map(|outage| outage.max(without_deliveries));
     let end = finished.start + scenario.phases.faults;
     // A rolling restart is the operator's own doing, and ends when the operator stops it.
     let is_blocked = failure.kind != Kind::RollingRestart
@@ -260,7 +263,7 @@ fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunRes
     let is_untested = |finding: &Finding| finding.kind == FindingKind::UntestedFaults && finding.status != Status::Pass;
     Trial {
         seed,
-        without_deliveries: without_deliveries(impact),
+        without_deliveries,
         hit_nothing: result.findings().iter().any(is_untested),
         failed_step: failed.map(|step| format!("{}: {}", step.text, step.detail)),
         findings: result.findings().to_vec(),
