@@ -7,8 +7,8 @@ use faultline_invariants::{InvariantReport, Violation};
 use faultline_scenario::census::Census;
 use faultline_types::id::{FaultId, Topic};
 
+use crate::impact::Cause;
 use crate::impact::parts::CauseParts;
-use crate::impact::{Cause, Relief};
 use crate::timeline::builder::Line;
 
 const UNMET: &str = "unmet at the end: ";
@@ -96,12 +96,6 @@ pub fn rename(text: &str, rename: impl Fn(&str) -> Option<String>) -> String {
         out.push_str(&piece[word.len()..]);
     }
     out
-}
-
-/// Returns the change that relieves the saturated connection of a cause, if it has one.
-pub fn relief(cause: &Cause) -> Option<Relief> {
-    let advice = cause.fix.as_ref()?;
-    Relief::ALL.into_iter().find(|relief| advice.ends_with(relief.advice()))
 }
 
 /// Returns whether `cause` ends with all that `other` says.

@@ -15,12 +15,14 @@ struct Group {
 /// The commands that most users need. `-h` shows only these.
 const MAIN: Group = Group {
     heading: "Start here",
-    names: &["audit", "run", "compare", "outcomes", "fuzz", "explain", "findings", "import", "serve", "bridge"],
+    names: &[
+        "audit", "run", "survey", "compare", "outcomes", "fuzz", "explain", "findings", "import", "serve", "bridge",
+    ],
 };
 
 const OTHERS: &[Group] = &[
     Group { heading: "Debug a run", names: &["report", "replay", "shrink", "diff", "odds"] },
-    Group { heading: "Run many seeds", names: &["survey", "merge", "dr"] },
+    Group { heading: "Run many seeds", names: &["merge", "dr"] },
     Group { heading: "Use other tools", names: &["export"] },
     Group { heading: "Explore the models", names: &["scenarios", "defects", "fidelity"] },
     Group { heading: "Set up your shell", names: &["completions", "man"] },

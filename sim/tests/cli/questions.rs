@@ -145,3 +145,41 @@ fn a_fault_that_prolongs_a_split_brain_is_blamed_too() {
     let report = sim(&format!("run {TWO_SITES} {faults} --deny split-brain -v"), false, 1);
     line_with(&report, &["still acted as controller", "The faults were f0 ", " and f1 "]);
 }
+
+#[test]
+fn a_timeout_is_named_only_if_the_models_report_it() {
+    let cut = "run @base-kraft.yaml --rate 5 --fault 'cut broker1 broker2,broker3 for 50s' -v";
+    assert_contains(&sim(cut, false, 0), &["leaves the ISR (replica.lag.time.max.ms=30000)"]);
+    let stopped = sim(&format!("{cut} --fault 'stop broker1 at 20s for 40s'"), false, 0);
+    assert!(!stopped.contains("until it leaves the ISR") && !stopped.contains("its session expires"), "{stopped}");
+}
+
+#[test]
+fn a_fix_has_no_setting_for_a_figure_that_the_command_does_not_limit() {
+    let faults = "--fault 'kill broker1 for 90s' --set replication.factor=2 --set offsets.topic.replication.factor=2";
+    let fix = working_fix(&format!("run {TWO_SITES} --topics 1 {faults} --max-outage 60s"));
+    assert!(fix.contains("replication.factor=") && !fix.contains("offsets.topic"), "{fix}");
+}
+
+#[test]
+fn a_mirror_that_drains_its_backlog_adds_no_unknown_cause() {
+    let report = sim("run @worker-restarts.yaml --seed 1 -v", false, 0);
+    assert!(report.contains("scheduled.rebalance.max.delay.ms") && !report.contains("Cause unknown"), "{report}");
+}
+
+#[test]
+fn the_wait_for_the_next_record_after_a_failed_send_has_a_cause() {
+    let producer = "--set enable.idempotence=false --set retries=0 --topics 1 --partitions 60 --rate 1";
+    let report = sim(&format!("run @base-kraft.yaml {producer} --fault 'host-crash broker1' -v"), false, 0);
+    assert_contains(&report, &["its next record for that partition came much later"]);
+}
+
+#[test]
+fn a_red_campaign_has_its_limit_and_its_fix_in_the_first_block() {
+    let impatient = "--set producer.request.timeout.ms=3000 --set delivery.timeout.ms=5000 --fault 'pause broker1'";
+    let report = sim(&format!("survey @base-kraft.yaml --rate 5 {impatient} --deny failed-sends --seeds 1"), true, 1);
+    assert_contains(
+        report.split("\n\n").next().unwrap(),
+        &["(limit: --deny failed-sends)", "Set delivery.timeout.ms="],
+    );
+}

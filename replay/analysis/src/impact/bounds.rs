@@ -126,9 +126,14 @@ fn result(bound: &FigureBound, value: Option<u64>, open: OpenOutages) -> Met {
     };
     let remark = if would_miss { " in an outage that never ended" } else { "" };
     let expected = bound.text();
-    let what = match value {
-        Some(value) => format!("{expected}; measured {}{remark}", shown(value, bound.figure.unit())),
-        None => format!("{expected}; unknown: nothing was measured"),
+    // `--deny` names its check after the figure. Campaigns print this text without the run's findings.
+    let denied = bound.check.as_ref().filter(|name| **name == bound.figure.word().replace('_', "-"));
+    let what = match (value, denied) {
+        (Some(value), Some(name)) if bound.bound.max == 0 => {
+            format!("{name}: {}{remark} (limit: --deny {name})", shown(value, bound.figure.unit()))
+        }
+        (Some(value), _) => format!("{expected}; measured {}{remark}", shown(value, bound.figure.unit())),
+        (None, _) => format!("{expected}; unknown: nothing was measured"),
     };
     Met {
         name: bound.id(),

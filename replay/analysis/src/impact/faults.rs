@@ -8,7 +8,7 @@ use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::observation::{DownCause, FaultScope};
 use faultline_types::process::TERMINATED;
-use faultline_types::time::{Instant, Span};
+use faultline_types::time::Instant;
 use faultline_types::waits::Facts;
 
 use super::parts::{Blamed, CauseParts};
@@ -23,8 +23,6 @@ pub(super) const DISK_ERRORS: &[&str] = &["fail-disk", "fill-disk"];
 pub(super) const PAUSES: &[&str] = &["pause", "gc"];
 /// Kinds of fault that set a clock.
 pub(super) const CLOCKS: &[&str] = &["clock-jump", "clock-strobe"];
-/// Time that a controlled shutdown takes if the broker can reach its controller: one heartbeat, and a commit.
-const CONTROLLED_SHUTDOWN: Span = Span::from_secs(3);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Faults {
@@ -122,12 +120,6 @@ impl Faults {
                 && (fault.began == now || self.is_active(**id))
         };
         self.all.iter().filter(acts).max_by_key(|(_, fault)| fault.began).map(|(id, _)| *id)
-    }
-
-    /// Returns whether a process has just received SIGTERM, and so gives up its partitions without any timeout.
-    pub(super) fn is_shutting_down(&self, process: ProcessId, now: Instant) -> bool {
-        self.of_kinds(&["stop", "restart"])
-            .any(|(_, fault)| now - fault.began <= CONTROLLED_SHUTDOWN && fault.scope.processes.contains(&process))
     }
 
     /// Iterates over the active faults that have set the clock of one of these hosts.

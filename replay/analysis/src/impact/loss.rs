@@ -88,9 +88,19 @@ impl LossCauses {
     /// Returns the faults that let a broker lead without the data of its last crash.
     fn faults_of_crash(&self, leader: ProcessId, replicas: &ChunkedSet<ProcessId>, state: &State) -> Vec<FaultId> {
         let Some((crashed, _)) = self.crashes.get(&leader) else { return Vec::new() };
-        let stops = replicas.iter().filter(|it| **it != leader).filter_map(|it| state.faults.last_stop(*it));
-        let of_others = stops.filter(|stop| stop.until >= *crashed).filter_map(|stop| stop.fault);
-        self.crash_faults.get(&leader).copied().flatten().into_iter().chain(of_others).collect()
+        let mut faults = Vec::from_iter(self.crash_faults.get(&leader).copied().flatten());
+        // Any other replica that stayed within reach would have been elected instead.
+        for &other in replicas.iter().filter(|replica| **replica != leader) {
+            let stop = state.faults.last_stop(other).and_then(|stop| Some((stop.fault?, stop.until)));
+            let cut = state.faults.last_cut((state.host(other), state.host(leader)));
+            for (fault, until) in [stop, cut].into_iter().flatten() {
+                if until >= *crashed {
+                    faults.push(fault);
+                }
+            }
+            faults.extend(state.cut(other, leader));
+        }
+        faults
     }
 
     /// Handles an observation of a replica's log.

@@ -39,6 +39,7 @@ pub mod slow;
 mod stall;
 mod state;
 pub(crate) mod steps;
+mod timeouts;
 mod transactions;
 mod wording;
 pub(crate) mod writes;

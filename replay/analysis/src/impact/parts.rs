@@ -6,7 +6,7 @@ use std::sync::Arc;
 use faultline_types::id::{ClusterId, FaultId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
-use super::{Cause, CauseId, Symptom};
+use super::{Cause, CauseId, Relief, Symptom};
 use crate::released;
 use crate::timeline::many;
 
@@ -27,6 +27,8 @@ pub struct CauseParts {
     pub faults: Blamed,
     /// The faults behind other parts of the same stall.
     pub other_faults: Blamed,
+    /// The change that relieves the connection, if the condition is a saturated one.
+    pub relief: Option<Relief>,
 }
 
 /// The waits of a client's requests.
@@ -38,7 +40,7 @@ pub struct Path {
     pub client: String,
     /// Their partition, with a phrase such as `to orders-0`.
     pub partition: Option<(TopicPartition, String)>,
-    /// What was waited for, from the client on. Each follows its conjunction, such as `which waited for`.
+    /// The objects of the waits, starting at the client. Each follows its conjunction, such as `which waited for`.
     pub hops: Vec<(&'static str, String)>,
 }
 
@@ -156,6 +158,11 @@ impl CauseTable {
     /// Returns the content of a cause, before which a report may have put the name of its cluster.
     pub fn parts(&self, cause: &Cause) -> CauseParts {
         self.find(cause).map_or_else(|| released::parts(&cause.text), |typed| typed.parts.clone())
+    }
+
+    /// Returns the change that relieves the saturated connection of a cause, if it has one.
+    pub fn relief(&self, cause: &Cause) -> Option<Relief> {
+        self.find(cause)?.parts.relief
     }
 
     /// Returns whether a cause comes from the analysis, and not from a report or a rerun.

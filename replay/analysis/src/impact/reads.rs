@@ -498,7 +498,7 @@ impl Reads {
         let delayed = self.cursors.values().filter(|cursor| !cursor.stalls.is_empty());
         let mut episodes = Vec::from_iter(delayed.flat_map(|cursor| cursor.samples.iter()));
         episodes.sort_by_key(|samples| std::cmp::Reverse(samples.duration()));
-        // Slow reads may go on for far longer than any record waited, and would outvote the cause of that wait.
+        // Slow reads may last far longer than any record waited, and would outvote the cause of that wait.
         let worst = self.cursors.values().max_by_key(|cursor| cursor.worst_wait).and_then(Cursor::worst_samples);
         if let Some(worst) = &worst
             && episodes.first().is_some_and(|longest| longest.duration() > worst.duration() * 2)

@@ -86,8 +86,6 @@ struct Cluster {
     late_write: Option<(ProcessId, TopicPartition)>,
     slow_writes: Samples,
     next_sample: Instant,
-    /// Whether a simulator has answered for the processes.
-    is_simulated: bool,
     /// Whether samples follow each wait to its cause.
     diagnoses: bool,
     reads: Reads,
@@ -130,7 +128,6 @@ impl Recorder {
                 commit_samples: ChunkedMap::new(),
                 slow_writes: Samples::default(),
                 next_sample: start,
-                is_simulated: false,
                 diagnoses: true,
                 reads: Reads::new(id, &state),
                 commits: CommitStalls::new(id, &state),
@@ -427,7 +424,7 @@ pub fn stop_diagnosing(recorder: &mut Recorder) {
 /// Describes each fault of a simulated run that found no target, and counts the others.
 pub fn untested_faults(recorder: &Recorder) -> (Vec<String>, usize) {
     // The observers of real hosts do not see what a fault hits.
-    let simulated = recorder.clusters.all().iter().find(|cluster| cluster.is_simulated);
+    let simulated = recorder.clusters.all().iter().find(|cluster| cluster.state.is_simulated);
     simulated.map(|cluster| cluster.state.faults.misses()).unwrap_or_default()
 }
 
@@ -519,7 +516,7 @@ impl Cluster {
     fn sample(&mut self, facts: Option<&dyn Facts>) {
         let now = self.next_sample;
         self.next_sample += SAMPLE;
-        self.is_simulated |= facts.is_some();
+        self.state.is_simulated |= facts.is_some();
         self.state.now = now;
         if let Some(facts) = facts {
             self.state.faults.sample(facts, &self.state.deployment, now);
@@ -544,7 +541,10 @@ impl Cluster {
         let waits = self.writes.open().filter(|(.., since)| !has_journal && now - *since >= SAMPLE / 2);
         for (producer, partition, since) in waits {
             let samples = self.samples.entry((producer, partition, since)).or_default();
-            let reasons = diagnosis.write(producer, partition, since);
+            let mut reasons = diagnosis.write(producer, partition, since);
+            if facts.is_some() && self.writes.has_given_up(producer, partition) && !reasons[0].is_known() {
+                reasons = vec![Reason::NoRecord { producer, partition }.into()];
+            }
             samples.add(self.transactions.refine(producer, reasons, &diagnosis, &self.state, ledger), now);
         }
         if let Some((producer, partition)) = self.late_write.take() {

@@ -8,14 +8,14 @@ use faultline_types::time::{Instant, Span};
 
 use super::STALL;
 use super::cause::{CauseId, Symptom};
-use super::diagnosis::{Chain, Sampled};
+use super::diagnosis::{Chain, Reason, Sampled};
 use super::parts::TypedCause;
 use super::state::State;
 
 /// Interval between diagnoses. Every stall is sampled at least once.
 pub(super) const SAMPLE: Span = Span::from_ms(500);
 /// A reason is a main cause of a stall if it held in at least 1 / `MAIN_SHARE` of the samples.
-const MAIN_SHARE: u64 = 5;
+pub(super) const MAIN_SHARE: u64 = 5;
 /// So is a reason that blocked the client for this long, however long the catch-up over a saturated connection took.
 const LONG_BLOCK: Span = Span::from_secs(30);
 
@@ -58,9 +58,9 @@ impl Samples {
         part
     }
 
-    /// Returns whether the premise of one of the sampled chains came true.
-    pub(super) fn confirms(&self, chain: &Chain, state: &State) -> bool {
-        let Some((premise, seen)) = chain.premise().zip(self.chains.get(chain)) else { return true };
+    /// Checks the premise of one of the sampled chains, and returns what the wait was for.
+    pub(super) fn settle(&self, chain: &Chain, state: &State) -> Chain {
+        let Some((premise, seen)) = chain.premise().zip(self.chains.get(chain)) else { return chain.settled(true) };
         let stalled_at = self.chains.values().map(|seen| seen.first).min().unwrap_or_default();
         // A wait persists while its details change, such as whether the broker is still down or already starting. A
         // timer also runs on while something else delays the event.
@@ -69,14 +69,22 @@ impl Samples {
         };
         let same = self.chains.iter().filter(|(other, _)| goes_on(other));
         let last = same.fold(seen.last, |last, (_, other)| last.max(other.last));
-        premise.holds(Sampled { stalled_at, first: seen.first, last }, state)
+        let sampled = Sampled { stalled_at, first: seen.first, last };
+
+        let mut settled = chain.settled(premise.holds(sampled, state));
+        if let Reason::IsrShrink { timeout, .. } = &mut settled.reason
+            && let Some(fired) = premise.timeout(sampled, state)
+        {
+            *timeout = fired;
+        }
+        settled
     }
 
     /// Returns the chains after their premises have been checked, each with its first moment and its number of samples.
     fn settled(&self, state: &State) -> ChunkedMap<Chain, (Instant, u64)> {
         let mut settled = ChunkedMap::new();
         for (chain, seen) in &self.chains {
-            let (first, samples) = settled.entry(chain.settled(self.confirms(chain, state))).or_insert((seen.first, 0));
+            let (first, samples) = settled.entry(self.settle(chain, state)).or_insert((seen.first, 0));
             *first = seen.first.min(*first);
             *samples += seen.samples;
         }

@@ -21,6 +21,7 @@ use super::faults::{self, Fault, Faults};
 use super::migration::Migration;
 use super::obstacle::Obstacle;
 use super::operations::{Identity, Operations, StepName};
+use super::timeouts::Timeouts;
 use crate::timeline::metadata::{Change, is_step};
 use crate::timeline::migration::Succession;
 use crate::timeline::topics::TopicNames;
@@ -54,6 +55,9 @@ pub(super) struct State {
     /// Running brokers with a failed log directory, and the fault that made it fail.
     pub(super) failed_dirs: ChunkedMap<ProcessId, Option<FaultId>>,
     pub(super) faults: Faults,
+    pub(super) timeouts: Timeouts,
+    /// Whether the models have answered an inspection. Real hosts report neither their waits nor their timeouts.
+    pub(super) is_simulated: bool,
     /// The last time that a fault began or ended.
     pub(super) last_fault: Option<Instant>,
     pub(super) voters: Vec<ProcessId>,
@@ -145,9 +149,9 @@ pub(super) struct Partition {
     pub(super) replaced: Option<(ProcessId, Instant)>,
     /// The ISR as that leader sees it, pending additions included.
     pub(super) isr: Vec<ProcessId>,
-    /// The times at which the leader changed.
-    pub(super) elections: Vec<Instant>,
-    /// Each replica that left the ISR other than by a controlled shutdown, with the time.
+    /// Each leader that was replaced, with the time.
+    pub(super) elections: Vec<(ProcessId, Instant)>,
+    /// Each replica that left the ISR, with the time.
     pub(super) isr_exits: Vec<(ProcessId, Instant)>,
     /// The producers whose last write was rejected for its timestamp or its size, with the error.
     pub(super) rejections: ChunkedMap<ProcessId, ErrorCode>,
@@ -204,6 +208,8 @@ impl State {
             expired_offsets: ChunkedMap::new(),
             failed_dirs: ChunkedMap::new(),
             faults: Faults::default(),
+            timeouts: Timeouts::default(),
+            is_simulated: false,
             last_fault: None,
             last_controller: None,
             harmed_sessions: ChunkedMap::new(),
@@ -258,6 +264,7 @@ impl State {
     fn update(&mut self, seen: &Observed) {
         let process = seen.process;
         self.migration.iter_mut().for_each(|migration| migration.observe(seen));
+        self.timeouts.observe(seen, &self.brokers);
         if self.succession.observe(seen) {
             self.on_elected(process);
         }
@@ -307,8 +314,8 @@ impl State {
                         known.obstacle = None;
                     }
                     let previous = known.leader.replace(process).filter(|previous| *previous != process);
-                    if previous.is_some() {
-                        known.elections.push(seen.at);
+                    if let Some(previous) = previous {
+                        known.elections.push((previous, seen.at));
                     }
                     known.replaced = previous.map(|previous| (previous, seen.at)).or(known.replaced);
                 }
@@ -346,6 +353,7 @@ impl State {
                 self.rebalancing.remove(group);
             }
             Observation::GroupState { group, .. } => _ = self.rebalancing.insert(group.clone()),
+            Observation::IsrChange { partition, leader_epoch, isr } => self.on_proposal(*partition, *leader_epoch, isr),
             Observation::IsrLocal { partition, leader_epoch, isr, maximal_isr, .. } => {
                 self.on_isr(*partition, *leader_epoch, isr.len(), maximal_isr);
             }
@@ -483,6 +491,15 @@ impl State {
         self.without_vote.retain(|voter| self.voters.contains(voter));
     }
 
+    fn on_proposal(&mut self, partition: TopicPartition, epoch: i32, proposed: &[BrokerId]) {
+        let Some(known) = self.partitions.get(&partition).filter(|known| epoch >= known.epoch) else { return };
+        for member in &known.isr {
+            if processes(&self.brokers, proposed).all(|kept| kept != *member) {
+                self.timeouts.on_shrink(partition, *member, self.now);
+            }
+        }
+    }
+
     fn on_isr(&mut self, partition: TopicPartition, epoch: i32, committed: usize, maximal: &[BrokerId]) {
         let known = self.partitions.entry(partition).or_default();
         if epoch < known.epoch {
@@ -490,9 +507,7 @@ impl State {
         }
         let isr: Vec<ProcessId> = processes(&self.brokers, maximal).collect();
         for replica in known.isr.iter().filter(|replica| !isr.contains(replica)) {
-            if !self.faults.is_shutting_down(*replica, self.now) {
-                known.isr_exits.push((*replica, self.now));
-            }
+            known.isr_exits.push((*replica, self.now));
         }
         known.isr = isr;
         known.committed = Some(committed);

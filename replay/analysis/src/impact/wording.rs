@@ -15,6 +15,7 @@ use super::diagnosis::Reason;
 use super::libraries;
 use super::parts::{CauseParts, TypedCause};
 use super::state::{Absence, Level, MinIsr, State};
+use super::timeouts::Timeout;
 use crate::timeline::many;
 
 /// The fix of a misplaced partition. No setting can simulate it.
@@ -30,6 +31,9 @@ impl Reason {
 
     /// Returns the condition. That of a transaction has a chain of its own, with faults.
     pub(super) fn parts(&self, state: &State) -> CauseParts {
+        if let Self::Harmed { harm: Harm::Saturated(connection), .. } = self {
+            return CauseParts { relief: connection.relief(state), ..self.text(state).into() };
+        }
         let Self::Transaction { producer, blocker } = self else { return self.text(state).into() };
         let stalled = format!("The transactional writes of {} stalled, because", state.name(*producer));
         blocker.parts(*producer, state).after(&stalled)
@@ -52,7 +56,7 @@ impl Reason {
             Self::StaleLeader { .. } | Self::Stranded { .. } | Self::StaleMetadata { .. } => CauseId::StaleLeader,
             Self::Harmed { harm, has_fault } => harm.id(*has_fault),
             Self::RetryBackoff { .. } => CauseId::Reconnect,
-            Self::TaskFailed { .. } | Self::TooLarge { .. } => CauseId::SendError,
+            Self::TaskFailed { .. } | Self::TooLarge { .. } | Self::NoRecord { .. } => CauseId::SendError,
             Self::Backlog { .. } => CauseId::Overload,
             Self::Unknown | Self::NoRequest { .. } => CauseId::Stuck,
             Self::NoPosition { .. } => CauseId::OffsetReset,
@@ -116,11 +120,11 @@ impl Reason {
                  until followers catch up.",
                 many(*in_sync as u64, "member")
             ),
-            Self::NoReplica { client, topic, replicas, all_down, stopped } => {
+            Self::NoReplica { client, topic, replicas, only, all_down, stopped } => {
                 let factor = internal_factor(*topic, *replicas, state);
-                let subject = match replicas {
-                    1 => "The only replica of the partition was".to_owned(),
-                    _ => format!("All {replicas} replicas of the partition were"),
+                let subject = match only {
+                    Some(only) => format!("The only replica of the partition, on {}, was", name(only)),
+                    None => format!("All {replicas} replicas of the partition were"),
                 };
                 match all_down {
                     true => format!("{subject} down, paused or still starting.{factor}{}", stopped_text(stopped)),
@@ -178,15 +182,13 @@ impl Reason {
                 absent(absence.as_ref(), &format!("was cut off from {quorum}")),
                 session_timeout(state)
             ),
-            Self::IsrShrink { follower, absence, keeps_session } => format!(
+            Self::IsrShrink { follower, absence, timeout } => format!(
                 "Follower {} {}. acks=all writes wait until it leaves the ISR ({}).",
                 name(follower),
                 absent(absence.as_ref(), "was unreachable"),
-                // The leader looks for lagging followers twice per period, so that takes a quarter longer on average.
-                if *keeps_session || state.session_timeout() > state.replica_lag() * 5 / 4 {
-                    format!("replica.lag.time.max.ms={}", state.replica_lag().as_ms())
-                } else {
-                    session_timeout(state)
+                match timeout {
+                    Timeout::ReplicaLag => format!("replica.lag.time.max.ms={}", state.replica_lag().as_ms()),
+                    Timeout::Session => session_timeout(state),
                 }
             ),
             Self::DepartedFollower { follower, absence } => format!(
@@ -295,6 +297,12 @@ impl Reason {
                 name(member),
                 timeout.as_ms()
             ),
+            Self::NoRecord { producer, partition } => format!(
+                "A send of {} to {} had failed, and its next record for that partition came much later. An outage lasts \
+                 until the next acknowledgement, so a higher --rate may measure a shorter one.",
+                name(producer),
+                state.topics.partition(*partition)
+            ),
             Self::NoRequest { client } => {
                 format!("The leader was within reach, but {} sent it no write.", name(client))
             }
@@ -390,7 +398,9 @@ impl Reason {
             Self::NoIsrCandidate { min_isr: MinIsr { value: 1, step: Some(step), .. }, .. } => {
                 format!("Undo {step} as soon as a second replica is in sync.")
             }
-            Self::Harmed { harm: Harm::Saturated(connection), .. } => connection.advice(state)?.to_owned(),
+            Self::Harmed { harm: Harm::Saturated(connection), .. } => {
+                connection.relief(state).map(super::Relief::advice)?.to_owned()
+            }
             Self::FormerMember { .. } => {
                 "Lower the session timeout, or set group.instance.id so that a new member replaces the old one."
                     .to_owned()

@@ -3,9 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use faultline_analysis::impact::{Cause, CauseId, Impact, ReadStall, Symptom};
-use faultline_analysis::released;
-use faultline_report::result::{RunResult, open_outages};
+use faultline_analysis::impact::{Cause, CauseId, Impact, ReadStall, Relief, Symptom};
+use faultline_report::result::{RunResult, open_outages, relief};
 use faultline_scenario::Scenario;
 use faultline_scenario::clients::idempotent_in_flight;
 use faultline_types::defect::Defect;
@@ -35,7 +34,7 @@ pub(super) struct Candidate {
 }
 
 /// Returns the distinct changes that may lower a figure. The first choices of all causes precede the alternatives.
-pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult, max_outage: Span) -> Vec<Candidate> {
+pub(super) fn of<'a>(figure: Figure, scenario: &Scenario, result: &'a RunResult, max_outage: Span) -> Vec<Candidate> {
     let values = &scenario.setting_values();
     let impact = &result.impact;
     let explains = |cause: &&Cause| match Figure::measuring(cause.explains) {
@@ -44,17 +43,23 @@ pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult, max_ou
         Some(Figure::WriteOutageNs) if figure == Figure::UnavailablePpm => true,
         // No timeout outlasts a stall without an end.
         Some(Figure::WriteOutageNs) if figure == Figure::FailedSends => open_outages(result).writes,
-        _ => Figure::of_cause(cause).any(|measured| measured == figure),
+        _ => Figure::of_cause(cause, result).any(|measured| measured == figure),
+    };
+    let row_of = |cause: &'a Cause| Row {
+        cause,
+        impact,
+        relief: relief(cause, result),
+        settings: Settings { scenario: scenario.seen_from(cause.cluster), values },
     };
     let mut ranked = Vec::new();
     for cause in result.causes.iter().filter(explains).filter(|cause| cause.id == CauseId::KnownDefect) {
-        let row = Row { cause, impact, settings: Settings { scenario: scenario.seen_from(cause.cluster), values } };
+        let row = row_of(cause);
         let changes = result.bugs.iter().flat_map(|bug| row.workarounds(*bug)).filter(|change| !change.is_empty());
         ranked.extend(changes.map(|change| (0, Candidate { cause: (cause.cluster, cause.id), change })));
     }
     // The result lists a kind of cause only once, even if it explains several effects.
     for cause in impact.causes.iter().filter(explains) {
-        let row = Row { cause, impact, settings: Settings { scenario: scenario.seen_from(cause.cluster), values } };
+        let row = row_of(cause);
         let changes = row.of_cluster(max_outage).into_iter().chain(row.changes()).filter(|change| !change.is_empty());
         ranked.extend(changes.map(|change| Candidate { cause: (cause.cluster, cause.id), change }).enumerate());
     }
@@ -68,6 +73,7 @@ pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult, max_ou
 struct Row<'a> {
     cause: &'a Cause,
     impact: &'a Impact,
+    relief: Option<Relief>,
     settings: Settings<'a>,
 }
 
@@ -76,7 +82,7 @@ impl Row<'_> {
         // A saturated connection needs throughput, and the producers' timeout does not concern a reader.
         let is_of_reads = Figure::measuring(self.cause.explains) == Some(Figure::ReadOutageNs);
         let is_of_client = matches!(self.cause.id, CauseId::StaleLeader | CauseId::Reconnect | CauseId::NetworkFault);
-        if released::relief(self.cause).is_some() || is_of_reads && is_of_client {
+        if self.relief.is_some() || is_of_reads && is_of_client {
             return Vec::new();
         }
         cluster::changes(self.cause.id, &self.settings, max_outage)
@@ -102,7 +108,7 @@ impl Row<'_> {
 
     /// Returns the alternatives for the cause, the most promising first. One that does not apply is empty.
     fn changes(&self) -> Vec<Change> {
-        if let Some(relief) = released::relief(self.cause) {
+        if let Some(relief) = self.relief {
             return throughput::changes(relief, &self.settings);
         }
         let is_of_reads = Figure::measuring(self.cause.explains) == Some(Figure::ReadOutageNs);
@@ -112,7 +118,9 @@ impl Row<'_> {
             CauseId::UnflushedData if self.could_replicate() => Vec::new(),
             CauseId::UnflushedData => vec![self.set_for_topics("flush.messages", "log.flush.interval.messages", "1")],
             CauseId::StaleLeader | CauseId::Reconnect | CauseId::FetchSource if is_of_reads => {
-                vec![self.shorten(Consumer("request.timeout.ms"), SHORT_TIMEOUT_MS), self.fresher_metadata(Consumer)]
+                // A producer that waits for the same broker keeps its transaction open, which holds the reader back too.
+                let own = self.shorten(Consumer("request.timeout.ms"), SHORT_TIMEOUT_MS);
+                vec![own.and(self.shorter_requests()), self.fresher_metadata(Consumer)]
             }
             CauseId::StaleLeader | CauseId::Reconnect => vec![self.fresher_metadata(Producer)],
             CauseId::ClientIsolated => vec![self.wider_bootstrap(client)],

@@ -1,7 +1,6 @@
 //! The figures by which a rerun is compared with the original run. Lower is better for all of them.
 
 use faultline_analysis::impact::{Cause, STALL, Symptom};
-use faultline_analysis::released;
 use faultline_analysis::timeline::grouped;
 use faultline_report::report::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
 use faultline_report::report::{numbers, stated};
@@ -93,8 +92,9 @@ impl Figure {
 
     /// Iterates over the figures that a fix for a cause should lower. A saturated connection delays writes without
     /// stopping them.
-    pub(super) fn of_cause(cause: &Cause) -> impl Iterator<Item = Self> + use<> {
-        let delays_writes = cause.explains == Symptom::WriteOutage && released::relief(cause).is_some();
+    pub(super) fn of_cause(cause: &Cause, result: &RunResult) -> impl Iterator<Item = Self> + use<> {
+        let delays_writes =
+            cause.explains == Symptom::WriteOutage && faultline_report::result::relief(cause, result).is_some();
         delays_writes.then_some(Self::LatencyP99Ns).into_iter().chain(Self::measuring(cause.explains))
     }
 

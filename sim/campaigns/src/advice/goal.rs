@@ -86,7 +86,8 @@ impl Goal {
         }
         // Liveness invariants fail through the stalls that the warnings describe.
         if !self.is_red || self.gates.limits.fail_on_degraded || is_violated {
-            let figures = result.causes.iter().chain(&result.impact.causes).flat_map(Figure::of_cause);
+            let figures =
+                result.causes.iter().chain(&result.impact.causes).flat_map(|cause| Figure::of_cause(cause, result));
             all.extend(figures.filter(|figure| figure.exceeds(figure.tolerated(), result)));
         }
 

@@ -25,6 +25,9 @@ const MAX_COMBINED: usize = 4;
 /// Number of candidates from which each further change is chosen.
 const ALTERNATIVES: usize = 2;
 
+/// Settings that another one requires, or without which it would be unsafe.
+const COMPANIONS: [&str; 4] = ["heartbeat.interval.ms", "min.insync.replicas", "acks", "max.in.flight"];
+
 /// Number of other seeds with which a fix is run.
 const OTHER_SEEDS: u64 = 2;
 
@@ -68,12 +71,19 @@ pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budge
         let fixed = Vec::from_iter(found.iter().map(|fix| fix.gains[0].figure));
         let graver = if search.goal.is_red { &targets[..index] } else { &fixed };
         for trial in search.lower(figure) {
-            let fix = search.fix(figure, &trial);
-            if fix.costs.iter().all(|cost| !graver.contains(&cost.figure)) {
-                match search.confirm(fix) {
-                    Some(fix) => found.push(fix),
-                    None => lucky += 1,
-                }
+            let smallest = search.trimmed(figure, trial.clone());
+            let fix = search.fix(figure, &smallest);
+            if fix.costs.iter().any(|cost| graver.contains(&cost.figure)) {
+                continue;
+            }
+            let mut confirmed = search.confirm(fix);
+            // Other seeds place the roles differently, and may need a setting that this one does not.
+            if confirmed.is_none() && !Rc::ptr_eq(&smallest.rerun, &trial.rerun) {
+                confirmed = search.confirm(search.fix(figure, &trial));
+            }
+            match confirmed {
+                Some(fix) => found.push(fix),
+                None => lucky += 1,
             }
         }
         if search.goal.is_red && found.iter().any(|fix| fix.unmet.is_empty()) {
@@ -123,6 +133,28 @@ impl Search<'_> {
         Vec::from_iter(best.or_else(|| self.by_operator(figure)))
     }
 
+    /// Drops the settings without which the command passes too. A repair of the audit covers more than one limit.
+    fn trimmed(&mut self, figure: Figure, trial: Trial) -> Trial {
+        let settings = joined(&trial.parts).settings;
+        if !self.goal.is_red || !self.solves(figure, &trial) || settings.len() < 2 {
+            return trial;
+        }
+        for setting in settings.iter().rev() {
+            if COMPANIONS.iter().any(|name| setting.key.contains(name)) {
+                continue;
+            }
+            let mut parts = trial.parts.clone();
+            for part in &mut parts {
+                part.change.settings.retain(|other| other.key != setting.key);
+            }
+            parts.retain(|part| !part.change.is_empty());
+            if let Some(smaller) = self.trial(parts).filter(|smaller| self.solves(figure, smaller)) {
+                return self.trimmed(figure, smaller);
+            }
+        }
+        trial
+    }
+
     /// Counts a trial's drawbacks: the figures that rose, and the known risks.
     fn price(&self, figure: Figure, trial: &Trial) -> usize {
         let fix = self.fix(figure, trial);
@@ -141,8 +173,12 @@ impl Search<'_> {
     /// Returns the trial in which the operator waits, if a lack of servers caused the effect and waiting removes it.
     fn in_sequence(&mut self, figure: Figure) -> Option<Trial> {
         use CauseId::{MinIsr, NoIsrCandidate, NoQuorum, NoReplica};
-        let mut causes =
-            self.result.impact.causes.iter().filter(|cause| Figure::of_cause(cause).any(|it| it == figure));
+        let mut causes = self
+            .result
+            .impact
+            .causes
+            .iter()
+            .filter(|cause| Figure::of_cause(cause, self.result).any(|explained| explained == figure));
         let cause = causes.find(|cause| matches!(cause.id, MinIsr | NoIsrCandidate | NoQuorum | NoReplica))?;
         let change = Change { sequence: Some(sequence::of(self.plan)?), ..Change::default() };
         let trial = self.trial(vec![Candidate { cause: (cause.cluster, cause.id), change }])?;

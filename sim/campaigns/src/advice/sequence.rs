@@ -1,7 +1,8 @@
 //! The cheapest fix: postpones a stop or restart that overlaps another fault.
 
 use faultline_report::plan::Plan;
-use faultline_scenario::fault::Fault;
+use faultline_scenario::deployment::{Process, ProcessKind};
+use faultline_scenario::fault::{Fault, ProcessSelector};
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_scenario::units::show_span;
 use faultline_types::id::FaultId;
@@ -9,6 +10,8 @@ use faultline_types::time::Span;
 
 /// Time that the cluster gets after one fault to bring its replicas back in sync, besides a broker's start.
 const CATCH_UP: Span = Span::from_secs(60);
+/// Most overlaps that an instruction describes.
+const MAX_NAMED: usize = 2;
 
 /// A schedule in which the operator waits.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,9 +47,48 @@ pub(super) fn of(plan: &Plan) -> Option<Sequence> {
         return None;
     }
     let starts = Vec::from_iter(postponed.iter().map(|(id, at)| format!("{id} at {}", show_span(*at))));
-    let (overlaps, starts) = (overlaps.join(", or "), starts.join(", "));
-    let text = format!("Do not run {overlaps}: wait until all replicas are in sync again ({starts}).");
+    let instruction = if overlaps.len() > MAX_NAMED {
+        "Stop one server at a time".to_owned()
+    } else {
+        format!("Do not run {}", overlaps.join(", or "))
+    };
+    let mut text = format!("{instruction}: wait until all replicas are in sync again ({}).", starts.join(", "));
+    if stops_quorum_first(plan) {
+        text += " To shut the whole cluster down, stop the brokers first: their controlled shutdown needs the quorum.";
+    }
     Some(Sequence { text, postponed, schedule: Schedule { faults } })
+}
+
+/// Returns whether the operator stops a broker after stopping a majority of the dedicated voters.
+fn stops_quorum_first(plan: &Plan) -> bool {
+    let deployment = plan.scenario.deployment();
+    let is_voter = |process: &Process| process.is_server() && !matches!(process.kind, ProcessKind::Broker { .. });
+    let (mut of_voters, mut of_brokers) = (Vec::new(), Vec::new());
+    for timed in &plan.schedule.faults {
+        let Fault::Stop { process, .. } = timed.fault else { continue };
+        match process {
+            ProcessSelector::Broker(_) => of_brokers.push(timed.at),
+            ProcessSelector::ZooKeeper(_) => of_voters.push(timed.at..timed.end()),
+            ProcessSelector::Process(id) if deployment.process(id).is_some_and(is_voter) => {
+                of_voters.push(timed.at..timed.end());
+            }
+            _ => {}
+        }
+    }
+    let voters = deployment.own().filter(|process| is_voter(process)).count();
+    of_brokers.iter().any(|at| of_voters.iter().filter(|stop| stop.contains(at)).count() * 2 > voters)
+}
+
+#[test]
+fn brokers_are_stopped_before_their_quorum() {
+    let advises = |voters: &str| {
+        let stop = |process| format!("{{at: 10s, for: 60s, fault: stop, process: {process}}}");
+        let file = format!("base: three-zones\nschedule: {{faults: [{}, {}]}}", stop(voters), stop("brokers"));
+        let plan = Plan::new(faultline_scenario::Scenario::parse("", &file).unwrap(), 0.into());
+        of(&plan).unwrap().text.contains("stop the brokers first")
+    };
+    assert!(advises("controllers"));
+    assert!(!advises("controller101"));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use faultline_bridge::observe::history::History;
 use faultline_bridge::observe::notes::{self, Note};
 use faultline_invariants::{Invariant, Outcome};
 use faultline_report::report::answer::Status;
-use faultline_report::report::gates::{FAIL_ON_SPLIT_BRAIN, Gates, are_measured, is_gate};
+use faultline_report::report::gates::{FAIL_ON_SPLIT_BRAIN, Gates, are_measured, as_typed, is_gate};
 use faultline_report::result::{Finding, Kind, RunResult};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
@@ -127,7 +127,7 @@ pub(super) fn assess(
         _ => None,
     };
     if let Some(gap) = history.cut_short().or(gap).filter(|_| answer == Answer::NotReproduced) {
-        (answer, text) = (Answer::NotObservable, format!("{gap}, so {} was not tested", expected.id));
+        (answer, text) = (Answer::NotObservable, format!("{gap}, so {} was not tested", as_typed(&expected.id)));
     } else if answer == Answer::NotObservable {
         result.add_unobserved(Finding::new(Kind::Unobservable, &text));
     }
@@ -147,7 +147,9 @@ fn look_for(Expected { id, gates }: &Expected, finished: &Finished, result: &Run
         return match result.missed_gates().first() {
             Some((_, text)) if are_measured(gates, result) => (Answer::Reproduced, text.clone()),
             Some((_, text)) => (Answer::NotObservable, text.clone()),
-            None => (Answer::NotReproduced, format!("the run met the gate {id}, which the recorded run missed")),
+            None => {
+                (Answer::NotReproduced, format!("the run met the gate {}, which the recorded run missed", as_typed(id)))
+            }
         };
     }
 

@@ -71,6 +71,9 @@ pub(super) fn fixes(
 
         // A run can have several effects, and the group is about one of them.
         let mut fixes = verdict::fixes(&result, false);
+        let failed = result.causes.first().map(|cause| cause.explains);
+        let relevant = Vec::from_iter(result.causes.iter().filter(|cause| Some(cause.explains) == failed));
+        fixes.retain(|fix| result.fixes.contains(fix) || relevant.iter().any(|cause| cause.fix.as_ref() == Some(fix)));
         if let Some(own) = results[&group.smallest].cause()
             && let Some(cause) = result.causes.iter().find(|cause| cause.text == own.text)
             && let Some(first) = &cause.fix

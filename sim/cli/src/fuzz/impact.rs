@@ -319,7 +319,7 @@ impl<'a> Impacts<'a> {
     }
 
     /// Formats the headline, the causes and the table.
-    pub(super) fn text(&self) -> String {
+    pub(super) fn opening(&self) -> String {
         let mut out = self.headline() + "\n";
         let is_first_in_headline = self.is_undecided() && !self.is_open();
         rows(&mut out, "Unread", self.unread.iter().skip(is_first_in_headline.into()).cloned());
@@ -328,7 +328,6 @@ impl<'a> Impacts<'a> {
             rows(&mut out, "Untested", self.untested.iter().cloned());
         }
         let measured = self.measured().count();
-        let table = self.table();
         if measured > 0 {
             let [pass, degraded, fail] = self.counts();
             let old = self.results.values().filter(|result| status(result).is_none()).count();
@@ -344,6 +343,14 @@ impl<'a> Impacts<'a> {
         }
         let more = causes.len().saturating_sub(MAX_CAUSES) as u64;
         rows(&mut out, "", (more > 0).then(|| format!("--json lists {}.", many(more, "rarer cause"))));
+        out
+    }
+
+    /// Formats the rest of the first block, and the table of figures.
+    pub(super) fn closing(&self, fix: Option<String>) -> String {
+        let mut out = String::new();
+        let table = self.table();
+        rows(&mut out, "Fix", fix);
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
         let head = (!table.is_empty()).then(|| (String::new(), HEAD.map(str::to_owned)));
         out.push_str(if table.is_empty() { "" } else { "\n" });

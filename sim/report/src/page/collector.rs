@@ -168,7 +168,7 @@ impl Collector {
         let line = |line: Line| TimelineRow { at: seconds(line.at, start), topic: line.topic, text: line.text };
         let header = Header::new(&self.plan, finished, &result, &timeline, &violated);
         Page {
-            title: format!("{}, seed {}", self.plan.scenario.name, self.plan.seeds),
+            title: format!("{}, seed {}", title(&self.plan.scenario), self.plan.seeds),
             verdict: verdict::text(&result, &finished.judgement, false),
             faults: self.faults.finish(end, &header.outline.incidents),
             header: Some(header),
@@ -233,4 +233,13 @@ impl Observer for Collector {
     fn inspector(&mut self) -> Option<&mut dyn Inspector> {
         self.reporter.inspector()
     }
+}
+
+/// Names the subject of a page. A cluster that was imported for one command has no name of its own.
+fn title(scenario: &faultline_scenario::Scenario) -> String {
+    let kafka = &scenario.cluster.kafka;
+    if scenario.name != "imported" || kafka.brokers.is_empty() {
+        return scenario.name.clone();
+    }
+    format!("{} on Kafka {}", faultline_analysis::timeline::many(kafka.brokers.len() as u64, "broker"), kafka.version)
 }

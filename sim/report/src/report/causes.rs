@@ -59,6 +59,16 @@ pub(super) fn is_silent_stall(cause: &Cause) -> bool {
     cause.id == CauseId::StaleFollower && cause.duration > MAX_PASSING_OUTAGE
 }
 
+/// Returns whether the headline states a stall of the writes instead of this finding. An outage of the control plane
+/// matters to a passing run only through its clients.
+pub(super) fn yields_to_writes(first: &Finding) -> bool {
+    match first.kind {
+        Kind::Availability | Kind::NoController => true,
+        Kind::MetadataStall | Kind::ConsumerDelay => first.status == Status::Pass,
+        _ => false,
+    }
+}
+
 /// Keeps one cause of each kind, and splits them into the main and the minor ones.
 fn select(mut all: Vec<Cause>, effects: &[Finding], impact: &Impact) -> (Vec<Cause>, Vec<Cause>) {
     // A read or commit that took a little over a second in a passing run needs no explanation.
@@ -66,6 +76,11 @@ fn select(mut all: Vec<Cause>, effects: &[Finding], impact: &Impact) -> (Vec<Cau
         |it: &Cause| (it.id, it.explains) == (CauseId::Stuck, Symptom::ConsumerDelay) && it.duration <= STALL;
     all.retain(|cause| effects[0].status != Status::Pass || !is_trivial(cause));
     let lead = effects.iter().find_map(|effect| Some((symptom(effect, impact, effects)?, effect)));
+    let stall = effects.iter().find(|effect| effect.kind == Kind::WriteOutage);
+    let lead = match stall {
+        Some(stall) if yields_to_writes(&effects[0]) => Some((Symptom::WriteOutage, stall)),
+        _ => lead,
+    };
     if let Some((explains @ (Symptom::WriteOutage | Symptom::ConsumerDelay), effect)) = lead
         && effect.status != Status::Pass
         && !all.iter().any(|cause| cause.explains == explains)

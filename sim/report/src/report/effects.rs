@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_analysis::impact::bounds::{blocked_times, has_mirrored, has_reads};
 use faultline_analysis::impact::consumption::Consumption;
 use faultline_analysis::impact::open::OpenOutages;
+use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::{Impact, STALL, Stalled, by_producer};
 use faultline_analysis::timeline::phases::Phase;
@@ -71,6 +72,7 @@ pub(crate) fn of(
     impact: &Impact,
     consumption: &Consumption,
     slow: Option<SlowWrites>,
+    table: &CauseTable,
 ) -> Vec<Finding> {
     let of_guests = finished.judgement.guests.as_ref().map(|it| guests::effects(it, &finished.judgement));
     let mut list = Effects { scenario, deployment: scenario.deployment(), impact, all: Vec::new() };
@@ -91,7 +93,7 @@ pub(crate) fn of(
     if !finished.judgement.ended_early {
         list.all.extend(steps::leftovers(impact));
     }
-    let of_readers = readers::effects(scenario, finished, impact, consumption);
+    let of_readers = readers::effects(scenario, finished, impact, consumption, table);
     list.all.extend(of_readers.before_writes);
     // On a slow link, writes trickle through without a long stall. Their latency is then a worse effect than the
     // outage.

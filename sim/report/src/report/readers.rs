@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::consumption::{Activity, Consumption, MirrorProgress, outage_of};
+use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::{Cause, CauseId, Impact, LsoStall, ReadStall, Reader, Symptom};
-use faultline_analysis::released;
 use faultline_analysis::timeline::mirrors::LATE;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
@@ -31,13 +31,19 @@ pub(super) struct Ranked {
     pub(super) after_writes: Vec<Finding>,
 }
 
-pub(super) fn effects(scenario: &Scenario, finished: &Finished, impact: &Impact, consumption: &Consumption) -> Ranked {
+pub(super) fn effects(
+    scenario: &Scenario,
+    finished: &Finished,
+    impact: &Impact,
+    consumption: &Consumption,
+    table: &CauseTable,
+) -> Ranked {
     let is_complete = !finished.judgement.ended_early;
     let mut list =
         Effects { scenario, deployment: scenario.deployment(), impact, consumption, is_complete, all: Vec::new() };
     list.reads();
     list.unread();
-    list.left_behind();
+    list.left_behind(table);
     list.commits();
     for ((mirror, verdict), progress) in scenario.mirrors.iter().zip(&finished.mirrors).zip(&consumption.mirrors) {
         if progress.has_started || !mirror.stands_by {
@@ -134,8 +140,8 @@ impl Effects<'_> {
 
     /// Reports a reader that a saturated connection kept behind. The length of the run bounds its delay, not the
     /// cluster.
-    fn left_behind(&mut self) {
-        let is_saturated = |it: &Cause| it.explains == Symptom::ConsumerDelay && released::relief(it).is_some();
+    fn left_behind(&mut self, table: &CauseTable) {
+        let is_saturated = |it: &Cause| it.explains == Symptom::ConsumerDelay && table.relief(it).is_some();
         let worst = self.consumption.readers.iter().max_by_key(|(_, progress)| progress.final_delay);
         if let Some(((cluster, reader), progress)) = worst
             && progress.final_delay > Span::ZERO

@@ -158,8 +158,13 @@ pub(crate) fn checks(results: &CheckResults) -> Vec<String> {
     };
     let passed = passed + results.guests.as_ref().map_or(0, of_guests);
     let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];
-    let unchecked = reports().filter(|it| matches!(it.outcome, Outcome::NotJudged(_))).count();
-    counts.extend((unchecked > 0).then(|| format!("{unchecked} could not be checked")));
+    match Vec::from_iter(reports().filter(|report| matches!(report.outcome, Outcome::NotJudged(_))))[..] {
+        [] => {}
+        [InvariantReport { name, outcome: Outcome::NotJudged(why), .. }] => {
+            counts.push(format!("1 could not be checked ({name}: {why})"));
+        }
+        ref several => counts.push(format!("{} could not be checked", several.len())),
+    }
     let met = results.expectations.iter().filter(|met| met.met).count();
     let all = results.expectations.len();
     counts.extend((all > 0).then(|| format!("{met} of {} met", many(all as u64, "expectation"))));

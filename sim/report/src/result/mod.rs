@@ -15,7 +15,9 @@ use faultline_analysis::impact::open::{OpenOutages, WorkloadEnd};
 use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::served::Review;
 use faultline_analysis::impact::slow::SlowWrites;
-use faultline_analysis::impact::{Cause, Impact, Recorder, Symptom, deleted_early, finish_with_table, untested_faults};
+use faultline_analysis::impact::{
+    Cause, Impact, Recorder, Relief, Symptom, deleted_early, finish_with_table, untested_faults,
+};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_run::run::{Finished, Run};
@@ -96,7 +98,7 @@ impl RunResult {
         let topics = TopicNames::of(scenario).with_results(&finished.clusters, &finished.mirrors);
 
         let mut findings = violations::findings(finished, &topics);
-        findings.extend(effects::of(scenario, finished, &impact, &consumption, slow));
+        findings.extend(effects::of(scenario, finished, &impact, &consumption, slow, &table));
         if findings.iter().all(|finding| finding.kind != Kind::SlowWrites) {
             findings.extend(slow_partition.and_then(|slow| effects::slow_partition(scenario, slow, &impact, &topics)));
         }
@@ -302,6 +304,11 @@ pub fn failed_symptom(result: &RunResult) -> Option<Symptom> {
 /// Returns the outages that had not ended when the run did.
 pub fn open_outages(result: &RunResult) -> OpenOutages {
     crate::report::marks::open_outages(&result.verdict.figures.more.marks)
+}
+
+/// Returns the change that relieves the saturated connection of a cause, if it has one.
+pub fn relief(cause: &Cause, result: &RunResult) -> Option<Relief> {
+    result.table.relief(cause)
 }
 
 /// Sets the short form of the first tested fix, or the statement that there is none.

@@ -8,6 +8,7 @@ use faultline_types::time::{Instant, Span};
 
 use crate::impact::stall::SAMPLE;
 use crate::impact::state::State;
+use crate::impact::timeouts::Timeout;
 
 /// Longest time between the last sample of a wait and the event that ends it.
 const AFTERWARDS: Span = Span::from_secs(5);
@@ -19,8 +20,8 @@ pub(in crate::impact) enum Premise {
     Failover(TopicPartition),
     /// The follower leaves the partition's ISR, after a timeout.
     IsrExit(TopicPartition, ProcessId),
-    /// The same for a running follower, too early for `replica.lag.time.max.ms`. It may have renewed its session between
-    /// two samples.
+    /// The same for a running follower without a session. It may have renewed its session between two samples, so on
+    /// real hosts it must leave too early for `replica.lag.time.max.ms`.
     SessionExit(TopicPartition, ProcessId),
     /// Another controller is elected.
     NewController,
@@ -47,11 +48,35 @@ impl Premise {
         !matches!(self, Self::Lasts(_) | Self::Reaches(_))
     }
 
+    /// Returns the timeout that the models report for a failover or an exit from the ISR at the end of a wait.
+    pub(in crate::impact) fn timeout(self, sampled: Sampled, state: &State) -> Option<Timeout> {
+        // A stall is first sampled up to two intervals after it began.
+        let until = |end: Instant| sampled.stalled_at - SAMPLE * 2..=end + SAMPLE;
+        let ends_wait = |(_, at): &&(ProcessId, Instant)| (sampled.first..=sampled.last + AFTERWARDS).contains(at);
+        match self {
+            Self::Failover(id) => {
+                let mut elections = state.partitions.get(&id)?.elections.iter().filter(ends_wait);
+                elections.find_map(|(former, at)| state.timeouts.expiry(*former, &until(*at)))?;
+                Some(Timeout::Session)
+            }
+            Self::IsrExit(id, follower) | Self::SessionExit(id, follower) => {
+                let mut exits = state.partitions.get(&id)?.isr_exits.iter().filter(ends_wait);
+                let (_, at) = exits.find(|(replica, _)| *replica == follower)?;
+                state.timeouts.of_follower(id, follower, &until(*at))
+            }
+            _ => None,
+        }
+    }
+
     /// Returns whether the event happened.
     pub(in crate::impact) fn holds(self, sampled: Sampled, state: &State) -> bool {
         match self {
+            Self::Failover(_) | Self::IsrExit(..) | Self::SessionExit(..) if state.is_simulated => {
+                self.timeout(sampled, state).is_some()
+            }
+            // Real hosts do not report their timeouts, so only the time of the change points to one.
             Self::Failover(id) => state.partitions.get(&id).is_some_and(|partition| {
-                sampled.ends_with(partition.elections.iter().copied(), state.session_timeout())
+                sampled.ends_with(partition.elections.iter().map(|(_, at)| *at), state.session_timeout())
             }),
             Self::IsrExit(id, follower) | Self::SessionExit(id, follower) => {
                 state.partitions.get(&id).is_some_and(|partition| {

@@ -10,6 +10,7 @@ use super::harm::Harm;
 use crate::impact::migration::Hazard;
 use crate::impact::obstacle::Obstacle;
 use crate::impact::state::{Absence, MinIsr};
+use crate::impact::timeouts::Timeout;
 use crate::impact::transactions::Blocker;
 
 /// A condition that blocks a client, with the details that its sentence needs.
@@ -47,6 +48,8 @@ pub(in crate::impact) enum Reason {
         client: ProcessId,
         topic: Topic,
         replicas: usize,
+        /// The replica, if there is just one.
+        only: Option<ProcessId>,
         all_down: bool,
         /// A replica that a step has stopped.
         stopped: Option<(ProcessId, Absence)>,
@@ -89,7 +92,7 @@ pub(in crate::impact) enum Reason {
     IsrShrink {
         follower: ProcessId,
         absence: Option<Absence>,
-        keeps_session: bool,
+        timeout: Timeout,
     },
     /// The leader waits for a follower that left the ISR while it was caught up (`maybeIncrementLeaderHW`).
     DepartedFollower {
@@ -168,6 +171,11 @@ pub(in crate::impact) enum Reason {
         member: ProcessId,
         timeout: Span,
         is_rebalancing: bool,
+    },
+    /// A send has failed, and the workload has had no further record for the partition.
+    NoRecord {
+        producer: ProcessId,
+        partition: TopicPartition,
     },
     /// A real producer could write, and sends nothing.
     NoRequest {

@@ -9,6 +9,7 @@ use super::chain::Hop;
 use super::harm::{Finding, worst};
 use super::{Chain, Diagnosis, Premise, Reason, Wait};
 use crate::impact::state::Absence;
+use crate::impact::timeouts::Timeout;
 
 impl Diagnosis<'_> {
     pub(super) fn leading(&self, wait: Wait) -> Option<Leader> {
@@ -83,7 +84,11 @@ impl Diagnosis<'_> {
                     None | Some(Absence::Paused) if !keeps_session => Premise::SessionExit(wait.id, follower),
                     _ => Premise::IsrExit(wait.id, follower),
                 };
-                Chain::from(Reason::IsrShrink { follower, absence, keeps_session }).provided(premise, harm.chain())
+                // The timeout to expect, which stands where the run does not show one. The leader looks for lagging
+                // followers twice per period, so that takes a quarter longer on average.
+                let lags_first = keeps_session || state.session_timeout() > state.replica_lag() * 5 / 4;
+                let timeout = if lags_first { Timeout::ReplicaLag } else { Timeout::Session };
+                Chain::from(Reason::IsrShrink { follower, absence, timeout }).provided(premise, harm.chain())
             } else {
                 harm.chain()
             }

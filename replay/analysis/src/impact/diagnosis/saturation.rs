@@ -30,17 +30,6 @@ pub enum Relief {
 }
 
 impl Relief {
-    pub(crate) const ALL: [Self; 8] = [
-        Self::ReplicaBuffers,
-        Self::Fetchers,
-        Self::ProducerBuffers,
-        Self::ConsumerBuffers,
-        Self::MirrorBuffers,
-        Self::MirrorTasks,
-        Self::Clients,
-        Self::Bandwidth,
-    ];
-
     pub(crate) const fn advice(self) -> &'static str {
         match self {
             Self::ReplicaBuffers => {
@@ -138,7 +127,7 @@ impl Saturation {
         format!("One {noun} {verb} {rate}/s from {} to {}: {why}.", state.name(from), state.name(to))
     }
 
-    pub(in crate::impact) fn advice(&self, state: &State) -> Option<&'static str> {
+    pub(in crate::impact) fn relief(&self, state: &State) -> Option<Relief> {
         let relief = match (self.limit, self.purpose(state)) {
             (Limit::Bandwidth(_), _) => Relief::Bandwidth,
             (Limit::SlowStart, _) | (_, Use::Other) => return None,
@@ -150,6 +139,6 @@ impl Saturation {
             (Limit::Loss, Use::Mirror) => Relief::MirrorTasks,
             (Limit::Loss, Use::Produce | Use::Consume) => Relief::Clients,
         };
-        Some(relief.advice())
+        Some(relief)
     }
 }

@@ -155,7 +155,9 @@ impl Diagnosis<'_> {
             return Reason::ClientIsolated { client };
         }
         let stopped = self.stopped(partition);
-        Reason::NoReplica { client, topic: id.topic, replicas: partition.replicas.len(), all_down, stopped }
+        let replicas = partition.replicas.len();
+        let only = if replicas == 1 { partition.replicas.iter().next().copied() } else { None };
+        Reason::NoReplica { client, topic: id.topic, replicas, only, all_down, stopped }
     }
 
     /// Explains why the client gets no leader with a session; `None` if the current leader is one.
@@ -248,7 +250,9 @@ impl Diagnosis<'_> {
         }
         let chain = match harm {
             Some(harm) if harm.cost >= STALL => {
-                let chain = Reason::StaleLeader { producer: client, former }.by(harm.fault);
+                // A cut keeps the client from learning that the broker is down.
+                let faults = [harm.fault, self.state.cut(client, former)].into_iter().flatten();
+                let chain = Reason::StaleLeader { producer: client, former }.by(faults);
                 match self.state.producer_config(client) {
                     Some(config) => {
                         let timeout = Span::from_ms(config.request_timeout_ms.into());

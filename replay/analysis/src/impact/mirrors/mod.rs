@@ -240,7 +240,11 @@ impl Flow {
             let causes = stall::causes(episodes.iter(), Symptom::ConsumerDelay, state);
             causes.into_iter().map(move |cause| TypedCause { cluster, ..cause })
         };
-        self.samples.iter().flat_map(of_side).collect()
+        let mut causes = Vec::from_iter(self.samples.iter().flat_map(of_side));
+        // A flow that is draining its backlog waits for nothing, which needs no cause besides that of the backlog.
+        let longest = causes.iter().map(|cause| cause.duration).max().unwrap_or_default();
+        causes.retain(|cause| cause.id != super::CauseId::Stuck || cause.duration * stall::MAIN_SHARE >= longest);
+        causes
     }
 
     /// Returns the number of source offsets that the target lacks.

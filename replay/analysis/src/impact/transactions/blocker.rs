@@ -73,7 +73,7 @@ impl Blockers {
         let (main, _) = self.counts.iter().max_by_key(|(it, samples)| (is_telling(it, **samples), **samples))?;
         let mut main = main.clone();
         if let Some(chain) = main.chain() {
-            *chain = chain.settled(self.chains.confirms(chain, state));
+            *chain = self.chains.settle(chain, state);
         }
         Some(main)
     }
@@ -85,7 +85,7 @@ impl Blockers {
         for (blocker, samples) in &self.counts {
             let mut blocker = blocker.clone();
             if let Some(chain) = blocker.chain() {
-                *chain = chain.settled(self.chains.confirms(chain, state));
+                *chain = self.chains.settle(chain, state);
                 *settled.entry(blocker).or_default() += samples;
             }
         }

@@ -147,6 +147,12 @@ impl Writes {
         })
     }
 
+    /// Returns whether a modelled producer's last send to a partition has failed, and it has no other record for it.
+    pub(super) fn has_given_up(&self, producer: ProcessId, partition: TopicPartition) -> bool {
+        let wait = self.waits.get((producer, partition));
+        self.real.is_none() && wait.is_some_and(|wait| wait.pending == 0 && wait.since.is_some())
+    }
+
     /// Number of partitions that were written to.
     pub(crate) fn partitions(&self) -> usize {
         self.waits.iter().map(|((_, partition), _)| partition).collect::<ChunkedSet<_>>().len()

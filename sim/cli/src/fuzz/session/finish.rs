@@ -133,7 +133,7 @@ impl Session {
             self.write_early(&report, &files);
         }
         let mut out = output::report(Format::Text);
-        writeln!(out, "{}", report.impacts.text())?;
+        write!(out, "{}", report.impacts.opening())?;
         out.flush()?;
 
         if has_reruns {
@@ -143,6 +143,9 @@ impl Session {
         let has_signal = signal::has_arrived();
         report.is_interrupted = has_signal || report.impacts.ending.stop == Stop::Error;
 
+        let worst = report.impacts.worst_group(&report.summary.groups).map(|group| group.smallest);
+        let fix = worst.and_then(|seed| Some(format!("(seed {seed}) {}", report.fixes.get(&seed)?.first()?)));
+        writeln!(out, "{}", report.impacts.closing(fix))?;
         write!(out, "{}", report::text(&report, self.dir(), more))?;
         if wants_annotations(outputs.annotate) {
             out.write_annotations(&annotations(&report))?;

@@ -97,7 +97,9 @@ impl Teller<'_> {
             }
         }
         causes.truncate(MAX_CAUSES);
-        let blaming = if causes.is_empty() { Vec::from_iter(self.subject.causes.first()) } else { causes.clone() };
+        // The headline names the faults of the first cause, which may describe a like stall of another partition.
+        let first = self.subject.causes.first().filter(|first| causes.is_empty() || period.contains(&first.at));
+        let blaming = Vec::from_iter(first.into_iter().chain(causes.iter().copied()));
         let mut beats = self.faults(&blaming, *period.end());
         let blamed = Vec::from_iter(beats.iter().map(|beat| beat.at));
         beats.extend(causes.iter().filter_map(|cause| self.condition(cause, cause.at.max(*period.start()))));

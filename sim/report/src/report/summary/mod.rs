@@ -7,6 +7,7 @@ use faultline_analysis::impact::parts::CauseParts;
 use faultline_analysis::impact::{Cause, CauseId, Symptom, WriteStall};
 use faultline_analysis::released::{self, without_state};
 use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_invariants::{Family, Invariant};
 use faultline_run::run::Finished;
@@ -36,6 +37,8 @@ const MAX_LISTED: usize = 8;
 const MAX_FURTHER: usize = 3;
 /// Shortest stall of further partitions that a headline mentions. Most stall briefly while leaders move.
 const NOTABLE_STALL: Span = Span::from_secs(5);
+/// Smallest rise of the median latency that the first block mentions, beyond its doubling.
+const NOTABLE_LATENCY: Span = Span::from_ms(10);
 /// Readers always stall while writers do. A longer stall by this much is a finding of its own.
 const READ_MARGIN: Span = Span::from_secs(10);
 
@@ -109,6 +112,8 @@ impl<'a> Summary<'a> {
     pub fn opening(&self, result: &RunResult) -> String {
         let mut out = self.headline(result) + "\n";
         let mut covered = self.lead(result).covers;
+        let states_no_loss =
+            !covered.contains(&Kind::Invariant) && (covered == [Kind::NoOutage] || leads_with_no_loss(result));
         let mut further = Vec::new();
         // The headline has the first violation, and may have a missed limit.
         let failures = result.findings().iter().filter(|finding| fails(finding));
@@ -159,10 +164,13 @@ impl<'a> Summary<'a> {
         if result.status() == Status::Pass && without_control > result.impact.write_outage() + MAX_PASSING_OUTAGE {
             further.push(format!("no partition could have failed over for {}", outage(without_control)));
         }
+        if result.impact.write_outage() < NOTABLE_STALL {
+            further.extend(latency(&result.impact.summary.phases));
+        }
         if has(result, Kind::Stopped) {
             further.push("the run stopped at the violation".to_owned());
         }
-        if has_no_loss(result) && !out.to_lowercase().contains("nothing was lost") {
+        if has_no_loss(result) && !states_no_loss {
             further.insert(0, "nothing was lost".to_owned());
         }
         if !further.is_empty() {
@@ -288,12 +296,8 @@ impl<'a> Summary<'a> {
             return Lead { clause, covers: of_violation, symptom: Some(Symptom::Violation) };
         }
 
-        // An outage of the control plane matters to a passing run only through its clients.
-        let is_about_writes = matches!(
-            first.kind,
-            Kind::WriteOutage | Kind::Availability | Kind::FailedSends | Kind::BlockedSends | Kind::NoController
-        ) || matches!(first.kind, Kind::MetadataStall | Kind::ConsumerDelay)
-            && first.status == Status::Pass
+        let is_about_writes = matches!(first.kind, Kind::WriteOutage | Kind::FailedSends | Kind::BlockedSends)
+            || causes::yields_to_writes(first)
             || first.kind == Kind::SlowWrites && result.impact.failed_sends() > 0;
         if is_about_writes && let Some(writes) = writes(result) {
             return writes;
@@ -490,6 +494,17 @@ fn writes(result: &RunResult) -> Option<Lead> {
     Some(Lead { clause, covers, symptom: Some(Symptom::WriteOutage) })
 }
 
+/// Describes the rise of the writes' latency during the faults, if it affected most of them.
+fn latency(phases: &[PhaseSummary]) -> Option<String> {
+    let of = |wanted| phases.iter().find(|summary| summary.phase == wanted);
+    let (before, during) = (of(Phase::Before)?, of(Phase::During)?);
+    if during.latency_p50_ns < before.latency_p50_ns * 2 + NOTABLE_LATENCY {
+        return None;
+    }
+    let [usual, median, tail] = [before.latency_p50_ns, during.latency_p50_ns, during.latency_p99_ns].map(about);
+    Some(format!("the median write latency rose from {usual} to {median} (99th percentile: {tail})"))
+}
+
 /// Returns what the violation of an invariant means for the cluster's users.
 fn consequence(invariant: Invariant) -> &'static str {
     match Family::of(invariant) {
@@ -584,3 +599,6 @@ fn known_bug(bug: Defect, needs_mechanism: bool) -> String {
     let ticket = if bug.ticket().contains('-') { format!(" ({})", bug.ticket()) } else { String::new() };
     format!("Known bug {bug}{ticket}: {}", start.trim_end())
 }
+
+#[cfg(test)]
+mod tests;
