@@ -101,8 +101,8 @@ fn newer_gates() -> [Arg; 5] {
     };
     [
         option(MAX_READ_OUTAGE).value_name("SPAN").value_parser(span).help(
-            "Maximum read outage, such as `55s`: the time for which any one consumer, group or mirror is unable to \
-             read or commit",
+            "Maximum read outage, such as `55s`: the time for which an acknowledged record or a commit waits for any \
+             one consumer, group or mirror",
         ),
         option(MAX_DUPLICATES)
             .value_name("N")
@@ -236,16 +236,19 @@ pub(super) fn span(text: &str) -> Result<Span, String> {
     length(text).ok_or_else(|| "expected a number with a unit, such as 30s or 2m".to_owned())
 }
 
-/// Parses a percentage into parts per million. The percent sign is required: `0.99` could mean 99 % or 0.99 %.
+/// Parses a percentage into parts per million. Up to 1, it needs its sign: `0.99` could mean 99 % or 0.99 %.
 fn percentage(text: &str) -> Result<u64, String> {
-    let number = text.trim().strip_suffix('%').and_then(|number| number.trim().parse::<f64>().ok());
+    let number = match text.trim().strip_suffix('%') {
+        Some(number) => number.trim().parse::<f64>().ok(),
+        None => text.trim().parse().ok().filter(|number| *number > 1.0),
+    };
     let ppm = number.filter(|number| (0.0..=100.0).contains(number)).map(|number| (number * 10_000.0).round() as u64);
     ppm.ok_or_else(|| "expected a percentage from 0% to 100%, such as 99.9%".to_owned())
 }
 
 #[test]
 fn a_percentage_needs_its_sign_and_its_range() {
-    assert_eq!(["99%", "99.95 %", "100%"].map(percentage), [Ok(990_000), Ok(999_500), Ok(1_000_000)]);
+    assert_eq!(["99%", "99.95 %", "100"].map(percentage), [Ok(990_000), Ok(999_500), Ok(1_000_000)]);
     assert!(["0.99", "101%", "-1%", "NaN%", "%"].iter().all(|text| percentage(text).is_err()));
 }
 

@@ -23,6 +23,8 @@ pub const FORM: &str = "KIND [TARGET...] [FIELD=VALUE...] [at SPAN] [for SPAN]";
 const DEFAULT_LENGTH: Span = Span::from_secs(60);
 /// Words that select a target together with the next word.
 const SELECTORS: [&str; 3] = ["host-of", "leader-of", "coordinator-of"];
+const COORDINATOR_HINT: &str =
+    "\nName the group: `coordinator of NAME`. `--set group.id=NAME` gives the consumers a group.";
 
 /// Adds the faults and steps of `phrases` to a scenario, and extends its fault phase to hold them. Steps replace the
 /// scenario's own.
@@ -40,7 +42,8 @@ pub fn add<'a>(scenario: &mut Scenario, phrases: &'a [String]) -> Result<(), (&'
         let read = read_tree("", Ok(entry), &base::no_file, |item| targets.read_entry(item, &mut entries));
         if let Some(error) = read.err().into_iter().flatten().next() {
             let field = if error.field.is_empty() { String::new() } else { format!("{}: ", error.field) };
-            return Err((phrase, field + &error.message));
+            let hint = if error.message.contains("`coordinator`") { COORDINATOR_HINT } else { "" };
+            return Err((phrase, field + &error.message + hint));
         }
     }
 
@@ -374,6 +377,8 @@ mod tests {
             ("kill -9 broker3", "kill broker3"),
             ("shutdown broker3", "stop broker3"),
             ("stop 3 and 4", "stop broker3 broker4"),
+            ("gc pause on broker3", "pause broker3"),
+            ("rolling restart of the brokers", "rolling-restart"),
             ("freeze broker3 for 20 seconds", "pause broker3 for 20s"),
             ("gc pause broker3 for 20s", "pause broker3 for 20s"),
             ("kill the active controller", "kill controller"),

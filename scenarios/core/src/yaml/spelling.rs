@@ -56,8 +56,12 @@ pub(super) fn with_targets(words: Vec<String>, is_name: impl Fn(&str) -> bool) -
         match (last.as_str(), lower.as_str()) {
             ("host-of" | "leader-of" | "coordinator-of", _) => *last += &format!(" {word}"),
             ("host" | "leader" | "coordinator", "of") => last.push_str("-of"),
+            // A rolling restart takes all servers unless `nodes` says otherwise.
+            ("rolling-restart", "the" | "all" | "brokers" | "cluster") => {}
             _ if is_name(&word) => all.push(word),
             ("kill", "-9") => {}
+            (_, "on" | "of") if is_first_target => {}
+            ("group", "coordinator") => "coordinator".clone_into(last),
             (_, "active") if is_first_target || last == "the" => {}
             (_, "permanently") => all.push("forever".to_owned()),
             (_, "after") => all.push("at".to_owned()),
