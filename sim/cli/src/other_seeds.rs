@@ -78,7 +78,7 @@ impl OtherSeeds {
     pub(super) fn text(&self) -> Option<String> {
         let Verdict { seed, status, headline } = self.disagreeing.first()?;
         Some(format!(
-            "The verdict depends on timing, and differs in {} of {} other runs. --seed {seed} is {status}: {headline}. \
+            "The verdict depends on timing or on which servers lead, and differs in {} of {} other runs. --seed {seed} is {status}: {headline}. \
              `{} survey` with the same options measures how often.",
             self.disagreeing.len(),
             self.tried,

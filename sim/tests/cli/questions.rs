@@ -39,6 +39,14 @@ fn an_endless_outage_meets_no_limit() {
     sim(&format!("run {cut} --deny failed-sends"), false, 1);
     sim(&format!("survey {cut} --seeds 1 --max-outage 1h"), false, 1);
     sim("run @base-kraft.yaml --fault 'kill consumer-dc-1 forever' --max-read-outage 1h", false, 1);
+    let offline = sim(
+        &format!(
+            "run {TWO_SITES} --set replication.factor=1 --set min.insync.replicas=1 --fault 'stop broker1 forever' --max-read-outage 1h"
+        ),
+        false,
+        1,
+    );
+    assert_contains(&offline, &["never resumed (limit: --max-read-outage 1h)"]);
 }
 
 #[test]

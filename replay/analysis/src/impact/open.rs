@@ -23,6 +23,8 @@ pub struct OpenOutages {
 pub struct WorkloadEnd {
     pub(super) at: Instant,
     pub(super) has_active_fault: bool,
+    /// Whether a partition that is being read has no running leader.
+    pub(super) is_reader_offline: bool,
 }
 
 impl WorkloadEnd {
@@ -46,6 +48,7 @@ impl OpenOutages {
             || impact.no_producer.iter().any(|period| is_open(period.from, period.until))
             || impact.transactions.waits.iter().any(|wait| is_open(wait.from, wait.until));
         let reads = impact.read_stalls.iter().any(|stall| stall.until >= now && outage_of(stall) >= MIN_LENGTH);
-        Self { writes, reads }
+        // No record waits for the reader of an offline partition, because none can be written either.
+        Self { writes, reads: reads || writes && end.is_reader_offline }
     }
 }

@@ -518,6 +518,14 @@ impl Reads {
         causes.extend(skips.iter().filter(|skip| named.insert(skip.cause)).map(cause));
         (self.cursors.iter_mut().flat_map(|(_, cursor)| cursor.stalls.drain(..)).collect(), skips, causes)
     }
+
+    /// Returns whether a partition that is being read has no running leader.
+    pub(super) fn is_offline(&self, state: &State) -> bool {
+        self.cursors.iter().any(|((reader, partition), _)| {
+            let leader = state.partitions.get(&partition).and_then(|known| known.leader);
+            self.subscriptions[reader].retired.is_none() && leader.is_some_and(|leader| !state.is_running(leader))
+        })
+    }
 }
 
 fn fetch_wait(consumer: ProcessId, state: &State) -> Span {

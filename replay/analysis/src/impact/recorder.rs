@@ -180,7 +180,8 @@ impl Recorder {
         self.observe_across_clusters(seen);
         if matches!(seen.what, Observation::LastRead) && self.clusters.all()[0].applications.is_none() {
             let has_active_fault = self.clusters.all().iter().any(|cluster| cluster.state.faults.is_any_active());
-            self.workload_end = Some(WorkloadEnd { at: seen.at, has_active_fault });
+            let is_reader_offline = self.clusters.all().iter().any(|cluster| cluster.reads.is_offline(&cluster.state));
+            self.workload_end = Some(WorkloadEnd { at: seen.at, has_active_fault, is_reader_offline });
         }
         if let Some((step, of)) = self.steps.observe(seen) {
             // Observations do not name a step's cluster. Without the schedule, take the one that was operated last.

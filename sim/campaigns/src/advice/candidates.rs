@@ -41,8 +41,10 @@ pub(super) fn of<'a>(figure: Figure, scenario: &Scenario, result: &'a RunResult,
         // Liveness fails through the stalls that do not end.
         Some(Figure::WriteOutageNs | Figure::ReadOutageNs) if figure == Figure::NotRecovered => true,
         Some(Figure::WriteOutageNs) if figure == Figure::UnavailablePpm => true,
-        // No timeout outlasts a stall without an end.
-        Some(Figure::WriteOutageNs) if figure == Figure::FailedSends => open_outages(result).writes,
+        // No timeout outlasts a stall without an end, and no reader gets past it.
+        Some(Figure::WriteOutageNs) if matches!(figure, Figure::FailedSends | Figure::ReadOutageNs) => {
+            open_outages(result).writes
+        }
         _ => Figure::of_cause(cause, result).any(|measured| measured == figure),
     };
     let row_of = |cause: &'a Cause| Row {

@@ -135,7 +135,9 @@ impl Change {
     pub fn trade_off(&self, cluster: &Scenario) -> Option<String> {
         Some(match self {
             Self::Setting { key: MIN_ISR, value } | Self::TopicSetting { key: MIN_ISR, value, .. } => {
-                format!("acks=all needs {value} in-sync replicas: writes stop with fewer, and may have no more copies")
+                format!(
+                    "acks=all needs {value} in-sync replicas: writes stop with fewer, and only that many copies are certain"
+                )
             }
             Self::Setting { key: FACTOR, value } | Self::TopicSetting { key: FACTOR, value, .. } => {
                 format!("storage and replication traffic: {value} copies of the changed topics")

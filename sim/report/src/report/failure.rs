@@ -166,11 +166,18 @@ pub(crate) fn symptom_of_gate(gate: &str, result: &RunResult) -> Option<Symptom>
         _ => match gate.split(' ').next()? {
             "--max-lost" => Some(Symptom::LostRecords),
             "--max-outage" | "--min-availability" => Some(Symptom::WriteOutage),
+            // The readers of an offline partition have no stall of their own.
+            "--max-read-outage" if is_offline_for_readers(result) => Some(Symptom::WriteOutage),
             "--max-read-outage" | "--max-lag" => Some(Symptom::ConsumerDelay),
             "--max-duplicates" => Some(Symptom::Duplicates),
             _ => None,
         },
     }
+}
+
+fn is_offline_for_readers(result: &RunResult) -> bool {
+    let open = crate::result::open_outages(result);
+    open.reads && open.writes && causes_of(Symptom::ConsumerDelay, result).next().is_none()
 }
 
 fn symptom_of_no_recovery(result: &RunResult) -> Option<Symptom> {

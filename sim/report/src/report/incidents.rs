@@ -115,6 +115,8 @@ impl Incident {
     pub(crate) fn with_duration(&self) -> String {
         match self.timed.duration {
             Span::ZERO => self.clause.clone(),
+            // The duration of a restart is mostly its grace period, which a server rarely needs.
+            _ if matches!(self.timed.fault, Fault::Restart { delay: Span::ZERO, .. }) => self.clause.clone(),
             _ if self.timed.is_permanent() => format!("{} permanently", self.clause),
             duration => format!("{} for {}", self.clause, about(duration)),
         }

@@ -78,9 +78,16 @@ fn measured(gate: &str, figures: &Scorecard, result: &RunResult) -> Option<Strin
             Some(figures.recovery_ns.map_or("no recovery".to_owned(), |took| format!("recovery in {}", about(took))))
         }
         (_, "--max-outage") => Some(near(figures.outage(), open.writes, gates.limits.max_outage)),
-        (_, "--max-read-outage") => {
-            figures.more.read_outage().map(|length| near(length, open.reads, gates.max_read_outage))
-        }
+        (_, "--max-read-outage") => figures.more.read_outage().map(|length| {
+            let text = near(length, open.reads, gates.max_read_outage);
+            let writes = figures.outage();
+            // Consumers receive nothing while nothing can be written, but no record waits for them either.
+            if writes > length && Some(writes) > gates.max_read_outage {
+                format!("{text}, not counting a write outage of {}", outage(writes, open.writes))
+            } else {
+                text
+            }
+        }),
         (_, "--max-lost") => Some(many(figures.lost_records, "record")),
         (_, "--max-duplicates") => Some(many(figures.duplicates, "duplicate")),
         (_, "--max-lag") => result.review.lags.iter().map(|lag| lag.records).max().map(|lag| many(lag, "record")),
