@@ -118,8 +118,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Starts no fetcher from now on. A KRaft controller sends no StopReplica to a ZooKeeper-mode broker that shuts
-    /// down, so this alone keeps the leaders from waiting for it.
+    /// Starts no fetcher from now on (`isShuttingDown` in `ReplicaManager.makeFollowers`). A broker that shuts down gets
+    /// no StopReplica for the partitions that it led, so this alone keeps their new leaders from waiting for it.
     pub(crate) fn stop_adding_fetchers(&mut self) {
         self.shared.is_shutting_down = true;
     }

@@ -264,7 +264,10 @@ impl Coordination for ZooKeeperMode {
                 parts.replicas.stop_adding_fetchers();
                 quorum.leave(ctx);
             }
-            None => self.begin_controlled_shutdown(ctx, parts),
+            None => {
+                parts.replicas.stop_adding_fetchers();
+                self.begin_controlled_shutdown(ctx, parts);
+            }
         }
     }
 
