@@ -469,6 +469,11 @@ impl Session {
         })
     }
 
+    /// Returns a copy of the run, which continues without the real connections.
+    pub fn fork(&self) -> LiveRun {
+        self.live.clone()
+    }
+
     /// Returns the session as if it ended now.
     pub fn recording(&self) -> Recording {
         let backlogs = self.watchers.all.iter().flat_map(|it| it.codec.backlogs()).collect();

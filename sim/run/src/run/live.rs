@@ -47,7 +47,7 @@ pub enum Reachability {
 }
 
 /// A session in progress.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct LiveRun {
     run: Run,
     schedule: Schedule,

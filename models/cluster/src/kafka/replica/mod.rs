@@ -159,6 +159,9 @@ pub struct ReplicaManager {
     last_cleaning: Option<Instant>,
 }
 
+/// `ListOffsetsRequest.DEBUGGING_REPLICA_ID`, which followers answer too.
+const DEBUGGING_REPLICA: BrokerId = BrokerId(-2);
+
 impl ReplicaManager {
     /// Creates a replica manager without replicas.
     pub fn new(
@@ -257,7 +260,10 @@ impl ReplicaManager {
     /// start of the leader's epoch (KIP-207), except with known bug R12.
     pub fn list_offsets(&self, queries: &[OffsetQuery]) -> Response {
         let find = |query: &OffsetQuery| {
-            let partition = self.led(query.partition, query.current_leader_epoch)?;
+            let partition = match self.partitions.get(query.partition) {
+                Some(any) if query.replica == Some(DEBUGGING_REPLICA) => any,
+                _ => self.led(query.partition, query.current_leader_epoch)?,
+            };
             let log = &partition.log;
             let offset = match query.at {
                 OffsetSpec::Earliest => log.log_start(),

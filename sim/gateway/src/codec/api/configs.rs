@@ -4,7 +4,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Resource};
 use faultline_types::kafka::protocol::{Request, Response};
-use faultline_types::kafka::tools::{ToolRequest, ToolResponse};
+use faultline_types::kafka::tools::{Change, ConfigEdit, ToolRequest, ToolResponse};
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::describe_configs_request::DescribeConfigsResource;
 use kafka_protocol::messages::describe_configs_response::{
@@ -63,7 +63,13 @@ impl Codec {
             let is_combined = quorum.controllers.iter().any(|it| it.id == broker);
             others.push(("process.roles", if is_combined { "broker,controller" } else { "broker" }.to_owned()));
             others.push(("node.id", broker.to_string()));
+            if quorum.initial.is_none() {
+                let voters = self.admin.controller_hosts.iter().map(|(id, host)| format!("{id}@{host}:9093"));
+                others.push(("controller.quorum.voters", Vec::from_iter(voters).join(",")));
+            }
             others.extend(quorum.broker_config.as_ref().unwrap_or(&quorum.config).values());
+        } else {
+            others.push(("zookeeper.connect", self.admin.zookeeper_connect.clone()));
         }
         View {
             definitions: &self.versions.properties,
@@ -83,7 +89,14 @@ pub(super) fn describe(codec: &mut Codec, header: &Header, request: DescribeConf
         let resource = codec.resource(caller.broker, wanted.resource_type, &wanted.resource_name)?;
         Ok((ToolRequest::DescribeConfigs(resource).into(), resource))
     };
-    let (requests, plans) = requests(request.resources.iter().map(plan).collect());
+    let (mut requests, plans) = requests(request.resources.iter().map(plan).collect());
+    // A ZooKeeper-mode broker reads a topic's properties from ZooKeeper (`ZkConfigRepository`), and waits for it like an
+    // edit that changes nothing.
+    let topic = plans.iter().flatten().find(|resource| matches!(resource, Resource::Topic(_)));
+    if let (Some(&resource), None) = (topic, &codec.admin.quorum) {
+        let edit = ConfigEdit { resource, edits: Default::default(), deletes_others: false };
+        requests.push(ToolRequest::Change { change: Change::EditConfigs(edit), is_dry_run: true }.into());
+    }
     header.call(requests, move |codec, responses| {
         let mut responses = responses.into_iter();
         let one = |(wanted, plan): (DescribeConfigsResource, _)| {

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use faultline_types::id::TopicPartition;
+use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::kafka::cleanup::messages::{TimestampCandidates, TimestampSearch};
 use faultline_types::kafka::protocol::{EpochQuery, ErrorCode, OffsetQuery, OffsetSpec, Request, Response};
 use faultline_types::kafka::transaction::IsolationLevel;
@@ -19,6 +19,8 @@ use crate::codec::batch::instant;
 use crate::codec::errors::code;
 use crate::codec::{Call, Codec, Header};
 
+/// `ListOffsetsRequest.DEBUGGING_REPLICA_ID`, which gets the log end offset of any replica.
+const DEBUGGING_REPLICA: BrokerId = BrokerId(-2);
 const LATEST: i64 = -1;
 const EARLIEST: i64 = -2;
 const MAX_TIMESTAMP: i64 = -3;
@@ -34,6 +36,7 @@ const NOT_FOUND: Found = (-1, -1, -1);
 pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffsetsRequest) -> Call {
     let isolation = isolation(request.isolation_level);
     let is_stable = isolation == Ok(IsolationLevel::ReadCommitted);
+    let replica = Some(BrokerId(request.replica_id.0)).filter(|id| *id == DEBUGGING_REPLICA);
     let mut ends = Vec::new();
     let mut times = Vec::new();
     let mut topics = Vec::new();
@@ -41,7 +44,7 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
         let mut admit = |wanted: &ListOffsetsPartition| {
             let partition = isolation.and(codec.topics.partition(&topic.name, wanted.partition_index))?;
             let current_leader_epoch = epoch(wanted.current_leader_epoch);
-            let end = |at| OffsetQuery { partition, current_leader_epoch, at, replica: None };
+            let end = |at| OffsetQuery { partition, current_leader_epoch, at, replica };
             match wanted.timestamp {
                 LATEST if is_stable => ends.push(end(OffsetSpec::LastStable)),
                 LATEST => ends.push(end(OffsetSpec::Latest)),

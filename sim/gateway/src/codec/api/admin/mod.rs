@@ -35,7 +35,9 @@ use crate::codec::errors::code;
 pub(in crate::codec) struct AdminState {
     /// `None` in ZooKeeper mode.
     pub(super) quorum: Option<Quorum>,
-    controller_hosts: BTreeMap<BrokerId, String>,
+    pub(super) controller_hosts: BTreeMap<BrokerId, String>,
+    /// `zookeeper.connect`, with addresses in the simulated network.
+    pub(super) zookeeper_connect: String,
     quotas: Quotas,
     /// Whether the real brokers have tiered storage, which is not simulated.
     has_tiered_storage: bool,
@@ -48,8 +50,12 @@ impl AdminState {
         let quorum = scenario.cluster.kafka.kraft_quorum().cloned();
         let controllers = quorum.iter().flat_map(|quorum| &quorum.controllers);
         let hosts = controllers.map(|it| (it.id, scenario.topology.hosts[usize::from(it.host.0)].name.clone()));
+        let servers = scenario.cluster.zookeeper.servers.iter();
+        let servers =
+            servers.map(|server| format!("{}:2181", scenario.topology.hosts[usize::from(server.host.0)].name));
         Self {
             controller_hosts: hosts.collect(),
+            zookeeper_connect: Vec::from_iter(servers).join(","),
             quorum,
             quotas: Quotas::default(),
             has_tiered_storage: scenario.not_simulated().iter().any(|feature| feature.setting.starts_with("remote.")),
