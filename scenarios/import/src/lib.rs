@@ -107,7 +107,8 @@ pub use storage::{HEAD, Storage};
 pub use summary::summary;
 pub use terraform::is_terraform;
 pub use topics::{
-    DEFAULT_MAX_PARTITIONS, MOST_PARTITIONS, apply_topics, assumed_brokers, is_topics, update_partitions,
+    DEFAULT_MAX_PARTITIONS, DescribedPartition, LIVE_TOPICS, MOST_PARTITIONS, add_live_topic, apply_topics,
+    assumed_brokers, is_listing, is_topics,
 };
 pub use variants::variants;
 

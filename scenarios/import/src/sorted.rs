@@ -197,6 +197,11 @@ impl Sorted {
         [brokers, ensemble, descriptions, mirror_makers, deployments].iter().any(|files| !files.is_empty())
     }
 
+    /// Returns whether the file with this name is of no known kind.
+    pub fn has_skipped(&self, name: &str) -> bool {
+        self.others.iter().any(|(other, _)| other == name)
+    }
+
     /// Returns a remark that lists the files of no known kind.
     pub fn left_out(&self) -> Option<Remark> {
         let names: Vec<&str> = self.others.iter().map(|(name, _)| name.as_str()).collect();

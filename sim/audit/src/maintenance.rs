@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::timeline::{about, many, size};
 use faultline_campaigns::audit::maintenance::{Awaited, Check, Condition, Effect, Partitions, Timing};
+use faultline_report::report::gates::Gates;
 use faultline_scenario::Scenario;
-use faultline_scenario::census::{Census, CensusTopic, Fact, Unread};
+use faultline_scenario::census::{Census, CensusTopic, Fact, Impairment, Unread};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::placement::{self, CAVEAT};
 use faultline_types::id::{BrokerId, ClusterId};
@@ -14,6 +15,10 @@ use serde_json::{Value, json};
 
 use super::report::{CANNOT_JUDGE, Rows};
 
+/// Time before a reading of a live cluster within which a fault may have left no trace yet.
+pub const WINDOW: Span = Span::from_secs(2);
+/// The same for ZooKeeper's quorum. A leader without followers serves reads for `syncLimit` ticks, usually 10 s.
+pub const ZOOKEEPER_WINDOW: Span = Span::from_secs(12);
 /// Number of topics, and of partitions in each, that a row lists unless it is verbose.
 const MAX_LISTED: usize = 12;
 
@@ -34,7 +39,9 @@ pub enum Source {
 #[derive(Debug)]
 pub struct Report {
     check: Check,
-    /// The results of the simulation. Runs on unread values would mislead, so there are none then.
+    /// Runs on unread values would mislead.
+    can_simulate: bool,
+    /// The results of the simulation.
     timing: Option<Timing>,
     /// The unread parts of the input that the user has accepted.
     assumed: Vec<String>,
@@ -47,7 +54,22 @@ impl Report {
     ///
     /// # Errors
     /// A step cannot succeed.
-    pub fn new(scenario: &Scenario, census: Census, source: Source) -> Result<Self, String> {
+    pub fn new(scenario: &Scenario, census: Census, source: Source, gates: &Gates) -> Result<Self, String> {
+        let mut report = Self::without_runs(scenario, census, source)?;
+        if report.can_simulate {
+            match report.check.simulate(scenario, gates) {
+                Ok(timing) => report.timing = Some(timing),
+                Err(why) => report.doubts.push(format!("{why}.")),
+            }
+        }
+        Ok(report)
+    }
+
+    /// Like [`Self::new`], without the simulation, which can only withdraw a SAFE.
+    ///
+    /// # Errors
+    /// A step cannot succeed.
+    pub fn without_runs(scenario: &Scenario, census: Census, source: Source) -> Result<Self, String> {
         let check = Check::of(scenario, census, source == Source::Live)?;
         let census = &check.subject.census;
         // Sites and clients do not decide which partitions a stop affects.
@@ -55,8 +77,14 @@ impl Report {
             |unread: &Unread| Fact::ALL.iter().any(|it| !matches!(it, Fact::Sites | Fact::Acks) && unread.affects(*it));
         let mut unread = census.all_unread(scenario);
         unread.retain(decides);
-        let is_simulated = unread.is_empty() && source != Source::Topics || census.assumes_unread;
+        let can_simulate = unread.is_empty() && source != Source::Topics || census.assumes_unread;
         unread.extend(missing_in(source, &check));
+        if let Some((follower, leader)) = check.effects.iter().flat_map(|effect| &effect.broken_links).next() {
+            let problem =
+                format!("it replicates nothing from broker {leader}, so either may be cut off from other servers");
+            let remedy = format!("Waiting may not help: check their network, and the log of broker {follower}.");
+            unread.push(Unread::new(format!("broker {follower}"), problem, remedy));
+        }
 
         let (mut doubts, mut assumed) = (Vec::new(), Vec::new());
         for unread in unread {
@@ -71,18 +99,20 @@ impl Report {
             let names = first_few(&Vec::from_iter(undecided));
             doubts.push(format!("the replicas of {names} are unknown, and may be too few. Use --bootstrap-server."));
         }
-        let simulated = is_simulated.then(|| check.simulate(scenario));
-        let timing = simulated.and_then(|timing| timing.map_err(|why| doubts.push(format!("{why}."))).ok());
-        Ok(Self { check, timing, assumed, doubts })
+        Ok(Self { check, can_simulate, timing: None, assumed, doubts })
     }
 
     /// Returns whether the maintenance is known to be safe.
     pub fn is_safe(&self) -> bool {
-        self.verdict() == "SAFE"
+        !self.is_unsafe() && self.doubts.is_empty()
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.check.effects.iter().any(Effect::is_unsafe) || self.harm().is_some()
     }
 
     fn verdict(&self) -> &'static str {
-        if self.check.effects.iter().any(Effect::is_unsafe) || self.harm().is_some() {
+        if self.is_unsafe() {
             "UNSAFE"
         } else if self.doubts.is_empty() {
             "SAFE"
@@ -99,7 +129,22 @@ impl Report {
     }
 
     fn caveats(&self) -> Vec<String> {
-        self.assumed.iter().cloned().chain(self.has_observers().then(|| CAVEAT.to_owned())).collect()
+        let mut caveats = self.assumed.clone();
+        if self.has_observers() {
+            caveats.push(CAVEAT.to_owned());
+        }
+        if self.is_safe() && self.check.subject.census.reading.is_live {
+            let of_quorum = if self.check.subject.scenario.is_kraft() {
+                String::new()
+            } else {
+                format!(" (within ZooKeeper: its syncLimit, about {})", about(ZOOKEEPER_WINDOW))
+            };
+            caveats.push(format!(
+                "Nothing has failed since {} before this check{of_quorum}. Links and disks that have been idle still work.",
+                about(WINDOW)
+            ));
+        }
+        caveats
     }
 
     fn harm(&self) -> Option<&String> {
@@ -232,7 +277,10 @@ impl Report {
             });
         }
         let rate = faultline_scenario::start::copy_rate(&self.check.subject.scenario);
-        lines.extend(effect.awaited.iter().map(|(id, awaited)| wait_for(*id, awaited, rate)));
+        let throttles = &self.check.subject.census.reading.throttles;
+        for (id, awaited) in &effect.awaited {
+            lines.push(wait_for(*id, awaited, rate.min(throttles.get(id).copied().unwrap_or(u64::MAX)).max(1)));
+        }
         if !effect.lacks_replicas.is_empty() {
             let topics = first_few(&Vec::from_iter(effect.lacks_replicas.keys()));
             let all = counted(&effect.lacks_replicas);
@@ -368,6 +416,19 @@ fn wait_for(id: BrokerId, awaited: &Awaited, copy_rate: u64) -> String {
         counted(&awaited.partitions),
         first_few(&Vec::from_iter(awaited.partitions.keys()))
     );
+    if let Some(impairment) = awaited.impairment {
+        let obstacle = match impairment {
+            Impairment::FailedDirectory => {
+                "does not help: a log directory is offline. Repair it, and restart the broker"
+            }
+            Impairment::Detached => {
+                "may not help: it does not follow the metadata log. Check its link to the controllers"
+            }
+            Impairment::Stuck => "may not help: it fetched nothing during the check. Check its log and its network",
+            Impairment::FallingBehind => "may not help: it is not catching up. Check its throttle, disk and network",
+        };
+        return format!("Broker {id} is needed {isrs}. Waiting {obstacle}.");
+    }
     let mut text = match (awaited.is_running, awaited.is_being_added) {
         (false, _) => format!("Start broker {id}, and wait until it is {isrs}."),
         (true, true) => format!("Wait until the reassignment has put broker {id} {isrs}."),
@@ -395,8 +456,10 @@ fn stall(timing: &Timing, effect: &Effect) -> String {
     let length =
         |span: Span| if span == Span::ZERO { "less than 1 s".to_owned() } else { format!("up to {}", about(span)) };
     let basis = format!("{} of a sample", many(timing.runs as u64, "simulated run"));
+    let basis = if timing.stalled_runs > 0 { format!("in {} of {basis}", timing.stalled_runs) } else { basis };
+    let cause = timing.stall_cause.as_ref().map(|cause| format!(" {cause}")).unwrap_or_default();
     format!(
-        "Writes stall for {}, and reads for {} ({basis}).",
+        "Writes stall for {}, and reads for {} ({basis}).{cause}",
         length(timing.write_stall_ns),
         length(timing.read_stall_ns)
     )
@@ -404,6 +467,13 @@ fn stall(timing: &Timing, effect: &Effect) -> String {
 
 fn catch_up(timing: &Timing) -> Option<String> {
     let rejoin = timing.rejoin_ns?;
+    if let Some(throttle) = timing.throttle {
+        let (throttle, missed) = (size(throttle), size(timing.missed_bytes));
+        return Some(format!(
+            "Unknown, and perhaps never: it would copy {missed} under a replication throttle of {throttle}/s, which it \
+             shares with new writes and any reassignment."
+        ));
+    }
     let rate = format!("{}/s (--set start.copy_rate)", size(timing.copy_rate));
     let Some(copy) = timing.copy_ns else {
         return Some(format!("Never at the assumed {rate}, since the broker's logs grow faster."));

@@ -1,12 +1,11 @@
 //! The flags that name a live cluster, and its description in the terms of the importers.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Arg, Args, Command};
 use faultline_bridge::observe::setup::Security;
-use faultline_observer::describe::{self, Broker, Description, Partition, Permission};
+use faultline_observer::describe::{self, Broker, Description, Permission};
 
 use crate::{Failure, input};
 
@@ -128,35 +127,6 @@ fn assumed_properties(cluster: &Description, id: i32, broker: &Broker) -> BTreeM
         ]);
     }
     properties.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
-}
-
-/// Returns the topics as `kafka-topics --describe` lists them, without those of bridge runs; `None` if there are none.
-pub(crate) fn topic_listing(cluster: &Description) -> Option<(String, String)> {
-    let mut text = String::new();
-    let list = |ids: &[i32]| Vec::from_iter(ids.iter().map(i32::to_string)).join(",");
-    for (name, topic) in cluster.topics.iter().filter(|(name, _)| !name.starts_with(TOPIC_PREFIX)) {
-        let configs = Vec::from_iter(topic.properties.iter().map(|(name, value)| format!("{name}={value}"))).join(",");
-        let count = topic.partitions.len();
-        let factor =
-            topic.partitions.values().next().map_or(0, |partition| partition.replicas.len() - partition.adding.len());
-        // Writing to a string cannot fail.
-        let _ =
-            writeln!(text, "Topic: {name}\tPartitionCount: {count}\tReplicationFactor: {factor}\tConfigs: {configs}");
-        for (index, Partition { leader, replicas, isr, adding, removing, eligible, .. }) in &topic.partitions {
-            let all = list(replicas);
-            // A broker that has just stopped may still be in the ISR. Without a leader, the ISR is the last known one.
-            let is_current = |id: &i32| *leader < 0 || cluster.brokers.contains_key(id);
-            let isr = list(&Vec::from_iter(isr.iter().copied().filter(is_current)));
-            let lists = [("Adding Replicas", adding), ("Removing Replicas", removing), ("Elr", eligible)];
-            let more = lists.iter().filter(|(_, ids)| !ids.is_empty());
-            let more: String = more.map(|(label, ids)| format!("\t{label}: {}", list(ids))).collect();
-            let _ = writeln!(
-                text,
-                "\tTopic: {name}\tPartition: {index}\tLeader: {leader}\tReplicas: {all}\tIsr: {isr}{more}"
-            );
-        }
-    }
-    (!text.is_empty()).then(|| ("the cluster's topics".to_owned(), text))
 }
 
 fn escape(text: &str) -> String {

@@ -1,9 +1,12 @@
 //! The check before maintenance, with which `sim run` answers a stop or a runbook on a cluster whose state it knows.
 
+use std::collections::BTreeSet;
 use std::io::Write;
+use std::path::Path;
 
 use faultline_audit::maintenance::{self, Report, Source};
 use faultline_campaigns::audit::maintenance::is_maintenance;
+use faultline_import::is_listing;
 use faultline_report::report::gates::Gates;
 use faultline_scenario::census::Census;
 use faultline_scenario::{Scenario, start};
@@ -21,6 +24,7 @@ use super::{Exit, Failure, cut};
 pub(super) fn check(
     args: &RunArgs,
     live: &LiveArgs,
+    gates: &Gates,
     scenario: &Scenario,
     chosen: &mut Chosen,
     out: &mut impl Write,
@@ -30,9 +34,11 @@ pub(super) fn check(
         return Ok(None);
     }
     let is_listed = |census: &Census| census.topics.iter().any(|topic| !topic.placement.is_empty());
+    // A listing may be cut off before its first partition.
+    let has_listing = || args.cluster.files(&[]).map(|files| files.topics.iter().any(|(_, text)| is_listing(text)));
     let source = if is_live {
         Source::Live
-    } else if !args.cluster.cluster.is_empty() && chosen.censuses.iter().any(is_listed) {
+    } else if !args.cluster.cluster.is_empty() && (chosen.censuses.iter().any(is_listed) || has_listing()?) {
         if args.cluster.has_only_topics() { Source::Topics } else { Source::Listing }
     } else if start::is_stated(scenario) {
         Source::Scenario
@@ -54,7 +60,7 @@ pub(super) fn check(
         return if is_planned_stop(&args.flags) { Err(Failure::Input(why.to_owned())) } else { Ok(None) };
     }
 
-    let report = Report::new(&scenario, std::mem::take(census), source).map_err(Failure::Input)?;
+    let report = Report::new(&scenario, std::mem::take(census), source, gates).map_err(Failure::Input)?;
     let output = &args.flags.output;
     match output.format {
         Format::Json => writeln!(out, "{}", report.json())?,
@@ -74,6 +80,40 @@ pub(super) fn check(
     }
     out.flush()?;
     Ok(Some(if report.is_safe() { Exit::Clean } else { Exit::Broken }))
+}
+
+/// Rejects a planned stop whose answer would mislead.
+///
+/// # Errors
+/// Its broker is down already, or a file that seems to be meant as the listing is none. The command would then be an
+/// ordinary run, whose exit status could pass for that of the check.
+pub(super) fn check_input(args: &RunArgs, chosen: &Chosen) -> Result<(), Failure> {
+    if !is_planned_stop(&args.flags) {
+        return Ok(());
+    }
+    for census in chosen.censuses.iter().filter(|census| census.reading.is_live) {
+        let replicas =
+            census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|partition| &partition.replicas);
+        let down = BTreeSet::from_iter(replicas.filter(|id| chosen.scenario.cluster.kafka.broker(**id).is_none()));
+        let phrases = cut::phrases().join(" ").replace("broker ", "broker");
+        if let Some(id) = down.iter().find(|id| phrases.split([' ', ',']).any(|word| word == format!("broker{id}"))) {
+            return Err(Failure::Input(format!(
+                "--fault: broker {id} is down or fenced already, so it cannot be checked"
+            )));
+        }
+    }
+
+    for name in &args.cluster.cluster {
+        let path = Path::new(name);
+        let is_output = match path.extension() {
+            Some(extension) => ["txt", "out", "log"].iter().any(|known| extension == *known),
+            None => name.contains("topics") || name.starts_with("/dev/"),
+        };
+        if is_output && args.cluster.files(&[])?.has_skipped(name) {
+            return Err(Failure::Input(format!("{name}:1: expected the output of `kafka-topics --describe`")));
+        }
+    }
+    Ok(())
 }
 
 /// Returns whether `--fault` stops or restarts processes, and at most also kills others. Any other schedule is an

@@ -32,8 +32,9 @@ pub(super) fn run(args: &RunArgs, live: &LiveArgs, gates: &Gates) -> Result<Exit
     let mut chosen = chosen.with_details(args.flags.output.laws);
     let journal = args.flags.journal.as_deref();
     let journal = journal.map(|path| Journal::new(path, &chosen, &args.cluster.onto.given())).transpose()?;
+    maintenance::check_input(args, &chosen)?;
     let mut scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks)?;
-    let checked = maintenance::check(args, live, &scenario, &mut chosen, &mut out)?;
+    let checked = maintenance::check(args, live, gates, &scenario, &mut chosen, &mut out)?;
     if let Some(exit) = checked.filter(|_| !maintenance::needs_run(&args.flags, gates)) {
         return Ok(exit);
     }

@@ -33,23 +33,38 @@ pub(crate) struct Config {
     pub(crate) default: Option<String>,
 }
 
+impl Config {
+    /// Returns whether the cluster's metadata holds the value, and not the broker's file.
+    pub(crate) fn is_dynamic(&self) -> bool {
+        matches!(self.source, DYNAMIC_BROKER | DYNAMIC_DEFAULT)
+    }
+}
+
 /// Returns the effective properties of these resources.
 pub(crate) async fn effective(connection: &mut Connection, kind: i8, names: &[String]) -> Result<Vec<Config>, Error> {
     visible(describe(connection, kind, names).await?)
 }
 
-/// Like [`effective`], without the resources that the credentials may not read. Also returns their names.
-pub(crate) async fn permitted(
-    connection: &mut Connection,
-    kind: i8,
-    names: &[String],
-) -> Result<(Vec<Config>, Vec<String>), Error> {
+/// The properties of some resources, and the names of the others.
+pub(crate) struct Permitted {
+    pub(crate) configs: Vec<Config>,
+    /// The resources that the credentials may not read.
+    pub(crate) denied: Vec<String>,
+    /// The topics that do not exist.
+    pub(crate) unknown: Vec<String>,
+}
+
+/// Like [`effective`], but a resource may be denied or unknown.
+pub(crate) async fn permitted(connection: &mut Connection, kind: i8, names: &[String]) -> Result<Permitted, Error> {
     let mut response = describe(connection, kind, names).await?;
-    let refusals =
-        [ResponseError::ClusterAuthorizationFailed, ResponseError::TopicAuthorizationFailed].map(|it| it.code());
-    let denied = response.results.extract_if(.., |result| refusals.contains(&result.error_code));
-    let denied = denied.map(|result| result.resource_name.to_string()).collect();
-    Ok((visible(response)?, denied))
+    let mut take = |errors: &[ResponseError]| {
+        let taken =
+            response.results.extract_if(.., |result| errors.iter().any(|error| error.code() == result.error_code));
+        Vec::from_iter(taken.map(|result| result.resource_name.to_string()))
+    };
+    let denied = take(&[ResponseError::ClusterAuthorizationFailed, ResponseError::TopicAuthorizationFailed]);
+    let unknown = take(&[ResponseError::UnknownTopicOrPartition]);
+    Ok(Permitted { configs: visible(response)?, denied, unknown })
 }
 
 async fn describe(connection: &mut Connection, kind: i8, names: &[String]) -> Result<DescribeConfigsResponse, Error> {

@@ -12,8 +12,9 @@ use kafka_protocol::messages::{
 };
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion, Request, StrBytes};
 use rsasl::prelude::{Mechname, SASLClient, SASLConfig};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream};
 use tokio::net::TcpStream;
+use tokio::sync::mpsc::UnboundedSender;
 use tokio::time::Instant;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
@@ -50,17 +51,29 @@ pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = Resu
 pub(crate) struct Dialer {
     tls: Option<TlsConnector>,
     sasl: Option<Sasl>,
+    /// Takes the place of the network.
+    in_memory: Option<Acceptor>,
 }
+
+/// Receives the server's end of each new connection, with its `HOST:PORT`.
+pub type Acceptor = UnboundedSender<(String, DuplexStream)>;
 
 impl Dialer {
     pub(crate) fn new(security: &Security, names: &HostNames) -> Result<Self, Error> {
         let tls = security.tls.as_ref().map(|tls| crate::tls::connector(tls, names)).transpose()?;
-        Ok(Self { tls, sasl: security.sasl.clone() })
+        Ok(Self { tls, sasl: security.sasl.clone(), in_memory: None })
+    }
+
+    pub(crate) fn in_memory(acceptor: Acceptor) -> Self {
+        Self { tls: None, sasl: None, in_memory: Some(acceptor) }
     }
 
     /// Connects to `HOST:PORT` and authenticates.
     pub(crate) async fn connect(&self, endpoint: &str) -> Result<Connection, Error> {
-        self.handshake(dial(endpoint).await?, endpoint).await
+        let Some(acceptor) = &self.in_memory else { return self.handshake(dial(endpoint).await?, endpoint).await };
+        let (ours, theirs) = tokio::io::duplex(MAX_FRAME);
+        acceptor.send((endpoint.to_owned(), theirs)).map_err(|_| lost(&io::ErrorKind::ConnectionRefused.into()))?;
+        self.greet(Box::new(ours)).await
     }
 
     /// Authenticates on a new socket.
@@ -77,6 +90,11 @@ impl Dialer {
                 })?)
             }
         };
+        self.greet(stream).await
+    }
+
+    /// Exchanges the API versions, and authenticates.
+    async fn greet(&self, stream: Box<dyn Stream>) -> Result<Connection, Error> {
         let mut connection = Connection {
             stream,
             encoder: Encoder::default(),
@@ -146,7 +164,10 @@ pub(crate) struct Connection {
 
 impl Connection {
     pub(crate) fn uses_zookeeper(&self) -> bool {
-        self.encoder.newest_version(LEADER_AND_ISR) > Some(0)
+        // A proxy, such as `sim serve`, offers no API between brokers.
+        let has_quorum =
+            self.metadata_version.is_some() || self.encoder.newest_version(ApiKey::DescribeQuorum as i16).is_some();
+        self.encoder.newest_version(LEADER_AND_ISR) > Some(0) || !has_quorum
     }
 
     /// Returns the time from which [`Self::renew_session`] must precede the next request.

@@ -59,10 +59,71 @@ fn a_stop_names_the_partitions_that_it_affects_and_what_to_wait_for() {
     assert_eq!(stop["wait_for"]["4"]["partitions"], json!({"moving": [0]}));
     assert_eq!(stop["wait_for"]["4"]["is_being_added"], true);
 
-    // The lagging broker itself may stop, although a partition is below min ISR already.
-    let stop = &check(dir.path(), &["stop broker3"], 0)["stops"][0];
-    assert_eq!(stop["already"], json!({"below_min_isr": {"eligible": [0]}}));
+    // The lagging broker may stop only where its replica is not needed to end an outage.
+    let stop = &check(dir.path(), &["stop broker3"], 1)["stops"][0];
+    assert_eq!(stop["affected"], json!({"below_min_isr": {"eligible": [0]}}));
     assert_eq!(stop["next_failure"]["4"], json!({"below_min_isr": 1}));
+    let stop = &check(dir.path(), &["stop broker4"], 0)["stops"][0];
+    assert_eq!(stop["already"], json!({"below_min_isr": {"eligible": [0]}}));
+}
+
+#[test]
+fn no_damage_to_the_lines_of_an_unsafe_listing_makes_the_stop_safe() {
+    let dir = test_dir();
+    write_cluster(dir.path(), &[]);
+    std::fs::remove_file(dir.path().join("conf/topics.txt")).unwrap();
+    let lines = [
+        "Topic: orders PartitionCount: 3 ReplicationFactor: 4 Configs: retention.ms=1000000,min.insync.replicas=3",
+        "Topic: orders Partition: 0 Leader: 1 Replicas: 1,2,3,4 Isr: 1,2,3,4",
+        "Topic: orders Partition: 1 Leader: 2 Replicas: 2,3,4,1 Isr: 2,4,1",
+        "Topic: orders Partition: 2 Leader: 3 Replicas: 3,4,1,2 Isr: 3,4,1,2",
+    ];
+    let answer = |lines: &[&str]| {
+        write(dir.path(), "topics.txt", lines.join("\n"));
+        let output = sim(dir.path(), &["run", "--cluster", "conf", "topics.txt", "--fault", "stop broker4"]);
+        assert!(matches!(output.status.code(), Some(1 | 2)), "{lines:?}: {}", text(&output));
+        text(&output)
+    };
+
+    for (index, line) in lines.iter().enumerate() {
+        let (start, rest) = line.split_at(line.len() * 2 / 3);
+        let (before, after) = (&lines[..index], &lines[index + 1..]);
+        answer(before);
+        answer(&[before, &[start]].concat());
+        answer(&[before, &["Error while executing topic command : Timed out"]].concat());
+        answer(&[before, &[start, rest], after].concat());
+        answer(&[before, &[&format!("\u{1b}[32m{line}")], after].concat());
+        // The partitions after a gap still count.
+        assert_eq!(answer(&[before, after].concat()).starts_with("UNSAFE"), index % 2 == 1);
+    }
+}
+
+#[test]
+fn an_unsafe_stop_is_a_finding_of_a_run_and_misses_the_goal_of_a_rolling_restart() {
+    let dir = test_dir();
+    write_cluster(dir.path(), &[HEALTHY, ("pair", "", "Leader: 1 Replicas: 1,4 Isr: 1,4")]);
+    let run = ["run", "--cluster=conf", "--rate=4", "--fault=restart broker4", "--fault=delay broker2 1ms for 1s"];
+    assert_contains(&assert_exit(&sim(dir.path(), &run), 0), &["DEGRADED", "planned stop took pair-0 out of service"]);
+    let audit = "audit --cluster conf --survive rolling-restart --goal-only --seeds 1 --rate 2 --check";
+    assert_contains(&assert_exit(&sim_line(dir.path(), audit), 1), &["GOAL MISSED", "pair-0"]);
+}
+
+#[test]
+fn a_stall_has_its_cause_and_its_share_and_meets_the_gates() {
+    let dir = test_dir();
+    write_cluster(dir.path(), &[HEALTHY, ("orders", "", "Leader: 4 Replicas: 4,2,3 Isr: 4,2,3")]);
+    let abrupt = "--set=controlled.shutdown.enable=false";
+    let run = ["run", "--cluster=conf", "--rate=2", abrupt, "--fault=stop broker4 for 15s", "--max-outage=2s"];
+    let answer = assert_exit(&sim(dir.path(), &run), 1);
+    assert_contains(&answer, &["UNSAFE  In a simulation", "(in 3 of 3 simulated runs of a sample). "]);
+}
+
+#[test]
+fn a_controlled_shutdown_in_zookeeper_mode_stalls_no_write_for_a_request_timeout() {
+    let dir = test_dir();
+    let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/questions/healthy-zookeeper.yaml");
+    let output = sim(dir.path(), &["run", scenario.to_str().unwrap(), "--fault=stop broker2"]);
+    assert_contains(&assert_exit(&output, 0), &["Writes stall for less than 1 s"]);
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod audit;
 mod cluster;
 mod harness;
 mod healthy;
+mod maintenance;
 mod necessary;
 mod no_hiding;
 mod one_answer;

@@ -122,6 +122,12 @@ impl Faults {
         self.all.iter().filter(acts).max_by_key(|(_, fault)| fault.began).map(|(id, _)| *id)
     }
 
+    /// Returns whether the latest of these faults is a stop or a restart.
+    pub(super) fn ends_with_stop<'a>(&self, faults: impl IntoIterator<Item = &'a FaultId>) -> bool {
+        let latest = faults.into_iter().filter_map(|id| self.all.get(id)).max_by_key(|fault| fault.began);
+        latest.is_some_and(|fault| matches!(&*fault.kind, "stop" | "restart"))
+    }
+
     /// Iterates over the active faults that have set the clock of one of these hosts.
     pub(super) fn of_clocks(&self, hosts: [HostId; 2]) -> impl Iterator<Item = FaultId> {
         self.active.values().copied().filter(move |id| {

@@ -29,6 +29,8 @@ pub struct CauseParts {
     pub other_faults: Blamed,
     /// The change that relieves the connection, if the condition is a saturated one.
     pub relief: Option<Relief>,
+    /// Whether a planned stop left the partition with too few replicas.
+    pub is_unsafe_stop: bool,
 }
 
 /// The waits of a client's requests.

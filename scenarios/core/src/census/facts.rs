@@ -194,9 +194,9 @@ impl Census {
         let of_brokers = Vec::from_iter(ignored.iter().map(|(key, _)| NotSimulated::new(*key, PLACEMENT)));
         let is_listed = |name: String| self.topics.iter().any(|topic| topic.name == name);
         // A listing shows the replicas that the brokers' default constraints have produced.
-        let knows_placement = self.topics.iter().all(|topic| !topic.placement.is_empty())
-            && is_listed(Topic::CONSUMER_OFFSETS.name())
-            && constrained.is_none();
+        let lists_all =
+            self.topics.iter().all(|topic| !topic.placement.is_empty()) && is_listed(Topic::CONSUMER_OFFSETS.name());
+        let knows_placement = (lists_all || self.reading.is_live) && constrained.is_none();
 
         let mut features = BTreeSet::new();
         for entry in of_topic.iter().chain(&of_brokers).chain(&cluster.not_simulated) {

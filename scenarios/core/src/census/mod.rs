@@ -13,7 +13,7 @@ use faultline_types::kafka::dynamic_config::Properties;
 use faultline_types::kafka::start::StartState;
 
 pub use self::facts::{ASSUME, Fact, Origin, UNREAD, Unread};
-pub use self::partition::CensusPartition;
+pub use self::partition::{CensusPartition, Impairment};
 use crate::scenario::Scenario;
 pub use crate::settings::census::with_settings;
 use crate::start::{self, TopicRules};
@@ -57,12 +57,29 @@ pub struct Census {
     pub groups: BTreeMap<String, BTreeMap<String, u64>>,
     /// The reason why a live cluster's groups could not be read, if so. Scenario files do not store it.
     pub groups_error: Option<String>,
+    /// The state that was read, as far as a run cannot start in it. Scenario files do not store it.
+    pub reading: Reading,
     /// The settings that matter only to a migration to KRaft.
     pub migration: MigrationSettings,
     /// The origin of each fact. Scenario files do not store it.
     pub origins: BTreeMap<Fact, Origin>,
     /// `FILE:LINE` of each setting that is not simulated. Scenario files do not store it.
     pub places: BTreeMap<String, String>,
+}
+
+/// The parts of a cluster's current state that fitting it for a run would drop.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Reading {
+    /// Whether it comes from the running cluster, so that no other topic exists.
+    pub is_live: bool,
+    /// The stopped brokers and controllers, even if they are a majority of the voters.
+    pub stopped: BTreeSet<BrokerId>,
+    /// Each follower with a leader from which it replicates nothing, although it should.
+    pub broken_links: BTreeSet<(BrokerId, BrokerId)>,
+    /// The replication throttle of each broker that has one, in bytes per second.
+    pub throttles: BTreeMap<BrokerId, u64>,
+    /// The partitions that a listing has after a missing one, by topic and number.
+    pub after_gaps: BTreeMap<String, BTreeMap<usize, CensusPartition>>,
 }
 
 /// Settings of a ZooKeeper-mode cluster that decide how it migrates, and whether it can.
@@ -154,6 +171,23 @@ impl Census {
                 Some(position) => self.topics[*position] = topic,
                 None => self.topics.push(topic),
             }
+        }
+    }
+
+    /// Returns the brokers and controllers of `cluster` that are stopped now.
+    pub fn stopped(&self, cluster: &Scenario) -> BTreeSet<BrokerId> {
+        let stated = start::of(cluster).into_iter().flat_map(|state| &state.stopped);
+        stated.chain(&self.reading.stopped).copied().collect()
+    }
+
+    /// Records stopped nodes of `cluster`, which were read at `place`. No run can start without a quorum, so its loss
+    /// is unread too, which a scenario file stores.
+    pub fn add_stopped(&mut self, nodes: impl IntoIterator<Item = BrokerId>, cluster: &Scenario, place: &str) {
+        self.reading.stopped.extend(nodes);
+        let state = StartState { stopped: self.reading.stopped.clone(), ..StartState::default() };
+        if let Some(problem) = start::missing_quorum(cluster, &state) {
+            let remedy = "Restore the quorum, and read the cluster again.";
+            self.add_unread(Unread::new(place, problem, remedy).hiding([Fact::Quorum]));
         }
     }
 

@@ -31,6 +31,22 @@ pub struct CensusPartition {
     pub size: u64,
     /// Bytes that replicas outside the ISR lack, where that is known.
     pub lag: Vec<(BrokerId, u64)>,
+    /// The replicas on running brokers that do not count, whatever the ISR says. Scenario files do not store it.
+    pub impaired: Vec<(BrokerId, Impairment)>,
+}
+
+/// The evidence against a replica on a running broker. The gravest comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Impairment {
+    /// Its log directory is offline.
+    FailedDirectory,
+    /// Its broker does not follow the metadata log, and is about to be fenced.
+    Detached,
+    /// It lacks records, or is outside the ISR, and fetches nothing.
+    Stuck,
+    /// It fetches, but does not keep up.
+    FallingBehind,
 }
 
 impl CensusPartition {
@@ -74,7 +90,7 @@ impl CensusPartition {
 
     /// Returns whether every replica is caught up, and no reassignment is in progress.
     pub fn is_healthy(&self) -> bool {
-        !self.is_offline && self.out_of_sync.is_empty() && self.moving_to.is_empty()
+        !self.is_offline && self.out_of_sync.is_empty() && self.impaired.is_empty() && self.moving_to.is_empty()
     }
 
     /// Returns the bytes that a replica lacks, if that is known.
@@ -82,11 +98,22 @@ impl CensusPartition {
         self.lag.iter().find(|(id, _)| *id == replica).map(|(_, bytes)| *bytes)
     }
 
+    /// Returns the evidence against a replica, if there is any.
+    pub fn impairment_of(&self, replica: BrokerId) -> Option<Impairment> {
+        self.impaired.iter().find(|(id, _)| *id == replica).map(|(_, impairment)| *impairment)
+    }
+
+    /// Iterates over the members of the ISR that will stay in it. The last member never leaves.
+    pub fn lasting_isr(&self) -> impl Iterator<Item = BrokerId> {
+        let has_healthy = self.isr().any(|id| self.impairment_of(id).is_none());
+        self.isr().filter(move |id| !has_healthy || self.impairment_of(*id).is_none())
+    }
+
     /// Replaces each broker id.
     pub fn renumber(&mut self, new: impl Fn(BrokerId) -> BrokerId) {
         let lists =
             [&mut self.replicas, &mut self.out_of_sync, &mut self.joined, &mut self.eligible, &mut self.moving_to];
-        let lagging = self.lag.iter_mut().map(|(id, _)| id);
+        let lagging = self.lag.iter_mut().map(|(id, _)| id).chain(self.impaired.iter_mut().map(|(id, _)| id));
         for id in lists.into_iter().flatten().chain(&mut self.leader).chain(lagging) {
             *id = new(*id);
         }
@@ -97,13 +124,15 @@ impl CensusPartition {
     pub fn as_start(&self, simulated: impl Fn(BrokerId) -> Option<BrokerId>) -> PartitionStart {
         let all = |ids: &[BrokerId]| Vec::from_iter(ids.iter().copied().filter_map(&simulated));
         let is_full = self.is_healthy() && self.joined.is_empty();
+        // In a run, a replica outside the ISR catches up only if it has a lag.
+        let catching_up = self.lag.iter().filter(|(id, _)| self.impairment_of(*id).is_none());
         let mut state = PartitionStart {
-            leader: self.leader.and_then(&simulated),
-            isr: (!is_full).then(|| all(&Vec::from_iter(self.isr()))),
+            leader: self.leader.filter(|id| self.impairment_of(*id).is_none()).and_then(&simulated),
+            isr: (!is_full).then(|| all(&Vec::from_iter(self.lasting_isr()))),
             eligible: all(&self.eligible),
             moving_to: self.moving_to.iter().map(|id| simulated(*id)).collect::<Option<_>>().unwrap_or_default(),
             size: self.size,
-            lag: self.lag.iter().filter_map(|(id, bytes)| Some((simulated(*id)?, *bytes))).collect(),
+            lag: catching_up.filter_map(|(id, bytes)| Some((simulated(*id)?, *bytes))).collect(),
         };
         state.eligible.sort_unstable();
         state
@@ -134,6 +163,7 @@ impl CensusPartition {
             moving_to: state.moving_to.clone(),
             size: state.size,
             lag: state.lag.iter().map(|(id, bytes)| (*id, *bytes)).collect(),
+            impaired: Vec::new(),
         };
         partition.set_leader(leader);
         partition

@@ -58,7 +58,9 @@ pub(super) fn reconcile(topics: &mut [Declared], target: &mut Target<'_>, findin
             "Brokers {theirs} of the listing are assumed to be {ours} here; pass files that have the real ids."
         ));
         let new: BTreeMap<BrokerId, BrokerId> = listed.into_iter().zip(known).collect();
-        for partition in topics.iter_mut().flat_map(|topic| &mut topic.placement) {
+        for partition in
+            topics.iter_mut().flat_map(|topic| topic.placement.iter_mut().chain(topic.after_gap.values_mut()))
+        {
             partition.renumber(|id| new.get(&id).copied().unwrap_or(id));
         }
     } else if is_foreign && target.evidence.is_none() {

@@ -12,6 +12,7 @@ use faultline_types::id::Topic;
 use faultline_types::kafka::dynamic_config::{Properties, Resource};
 use faultline_types::options::OptionError;
 
+use super::listing::WHOLE_OUTPUT;
 use super::{CONSTRAINTS, Declared, named, scenario_knows};
 use crate::source::has_placeholder;
 use crate::summary::counted;
@@ -112,13 +113,12 @@ pub(super) fn add_origins(declared: &[Declared], cluster: &Scenario, answers: &A
     }
 }
 
-/// Adds a guess for the topics whose listing is incomplete or about to change.
+/// Records the topics whose listing is incomplete or about to change.
 pub(super) fn add_guesses(declared: &[Declared], census: &mut Census) {
     let is_partial = |it: &&Declared| it.owner.is_none() && Some(it.placement.len() as u32) != it.partitions;
-    if let Some((_, names)) = named(declared.iter().filter(is_partial)) {
-        census.guess(format!(
-            "Partitions of {names} are missing from the listing; pass the whole output of `kafka-topics --describe`."
-        ));
+    if let Some((Place { file, line }, names)) = named(declared.iter().filter(is_partial)) {
+        let problem = format!("partitions of {names} are missing from the listing");
+        census.add_unread(Unread::new(format!("{file}:{line}"), problem, WHOLE_OUTPUT).hiding([Fact::Placement]));
     }
     if let Some((_, names)) = named(declared.iter().filter(|topic| topic.is_moving)) {
         // The audit recognises this guess by its words, and then writes no plan (`audit::unplannable`).

@@ -97,6 +97,8 @@ fn mark_observers(partition: &mut CensusPartition, count: usize) {
     partition.observers = count;
     let observers = partition.by_kind().1.to_vec();
     partition.joined.extend(observers.iter().filter(|id| isr.contains(id)));
-    partition.out_of_sync.retain(|id| !observers.contains(id) || partition.lag.iter().any(|(behind, _)| behind == id));
+    let is_ready = |id: &&_| partition.lag_of(**id).is_none() && partition.impairment_of(**id).is_none();
+    let ready = Vec::from_iter(observers.iter().filter(is_ready));
+    partition.out_of_sync.retain(|id| !ready.contains(&id));
     partition.set_leader(leader);
 }

@@ -57,10 +57,14 @@ pub(super) fn apply(
     brokers::reconcile(&mut declared, target, findings);
     let Target { scenario, census, answers, .. } = target;
     census.topics = census::topics(&declared, &scenario.cluster.kafka, findings);
+    for topic in declared.iter().filter(|topic| !topic.after_gap.is_empty()) {
+        census.reading.after_gaps.insert(topic.name.clone(), topic.after_gap.clone());
+    }
     census::add_origins(&declared, scenario, answers, census);
     if declared.iter().any(|topic| !topic.placement.is_empty()) {
         let sites = brokers::sites(scenario);
         let stopped = if is_live { BTreeSet::new() } else { state::stopped_brokers(&declared, &sites, findings) };
+        census.add_stopped(stopped.iter().copied(), scenario, &file);
         let copy_rate = start::of(scenario).and_then(|state| state.copy_rate);
         start::set(scenario, StartState { stopped, copy_rate, ..StartState::default() });
     }

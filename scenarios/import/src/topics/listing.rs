@@ -7,17 +7,20 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use faultline_scenario::census::CensusPartition;
+use faultline_scenario::census::{CensusPartition, Fact, Unread};
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::assignment;
 
-use super::{Declared, Topics, named};
+use super::{Declared, DescribedPartition, Topics, named};
 use crate::properties::Property;
 use crate::several::File;
 use crate::{Findings, Place};
 
 /// Start of the line with which the tool reports that it failed.
 const FAILURE: &str = "Error while executing topic command";
+
+/// The remedy for a listing that lacks something.
+pub(super) const WHOLE_OUTPUT: &str = "Pass the whole output of a successful `kafka-topics --describe`.";
 
 /// Most lines in a listing: one per topic and one per partition.
 const MAX_LINES: usize = 600_000;
@@ -92,8 +95,9 @@ fn isr(text: &str) -> Option<Vec<BrokerId>> {
 }
 
 /// Returns whether the text has a line of this output.
-pub(super) fn is_listing(text: &str) -> bool {
-    !text.starts_with("#!") && text.split(['\n', '\r']).any(|line| Row::parse(line).is_some())
+pub fn is_listing(text: &str) -> bool {
+    !text.starts_with("#!")
+        && text.split(['\n', '\r']).any(|line| Row::parse(line).is_some() || line.starts_with(FAILURE))
 }
 
 /// A topic whose partitions are being read.
@@ -105,7 +109,7 @@ struct Listed {
 }
 
 /// Adds the topics of a listing.
-pub(super) fn read((file, text): File<'_>, Topics { declared, failed, findings, .. }: &mut Topics) {
+pub(super) fn read((file, text): File<'_>, Topics { declared, damage, findings, .. }: &mut Topics) {
     let lines = || text.lines().flat_map(|line| line.split('\r'));
     if lines().nth(MAX_LINES).is_some() {
         let advice = "describe fewer topics with `--topic PATTERN`";
@@ -114,13 +118,16 @@ pub(super) fn read((file, text): File<'_>, Topics { declared, failed, findings, 
     }
     let mut all: Vec<Listed> = Vec::new();
     let mut positions = BTreeMap::new();
+    let (has_configs, mut is_damaged) = (text.contains("Configs:"), false);
     for (index, line) in lines().enumerate() {
         let place = Place { file, line: index + 1 };
-        if line.trim_start().starts_with(FAILURE) {
-            findings.limit(place, "`kafka-topics` failed here, so topics may be missing");
-            failed.push(file.to_owned());
+        let row = Row::parse(line);
+        if let Some(problem) = damage_of(line, row.as_ref(), has_configs).filter(|_| !is_damaged) {
+            findings.limit(place, problem);
+            damage.push(Unread::new(format!("{file}:{}", place.line), problem, WHOLE_OUTPUT).hiding([Fact::Placement]));
+            is_damaged = true;
         }
-        if let Some(Err(message)) = Row::parse(line).map(|row| add(&row, place, &mut all, &mut positions)) {
+        if let Some(Err(message)) = row.map(|row| add(&row, place, &mut all, &mut positions)) {
             // The lines after a broken heading would only repeat the error.
             return findings.error(place, message);
         }
@@ -134,6 +141,22 @@ pub(super) fn read((file, text): File<'_>, Topics { declared, failed, findings, 
     all.retain(|it| !it.is_deleted);
     report(&all, findings);
     declared.extend(all.into_iter().map(Listed::finish));
+}
+
+/// Returns why a line shows that the listing lacks something. If any heading `has_configs`, the tool gave them to all.
+fn damage_of(line: &str, row: Option<&Row<'_>>, has_configs: bool) -> Option<&'static str> {
+    let has = |marks: &[&str]| marks.iter().any(|mark| line.contains(mark));
+    match row {
+        _ if has(&[FAILURE, "Exception in thread"]) => Some("`kafka-topics` failed here, so topics may be missing"),
+        Some(row) if row.get("PartitionCount").is_some() && has_configs && !has(&["Configs:"]) => {
+            Some("this line is cut off before the topic's properties")
+        }
+        // A command that was copied with its output may set the same property.
+        None if has(&["PartitionCount:", "Isr:", "insync.replicas="]) && !has(&["--config", "--add-config"]) => {
+            Some("this line is wrapped or damaged")
+        }
+        _ => None,
+    }
 }
 
 /// Adds a topic or a partition. `positions` has the index of each name's last topic in `all`.
@@ -183,36 +206,23 @@ fn partition(row: &Row<'_>) -> Result<CensusPartition, String> {
     let distinct = |list: &str| brokers(list).filter(|ids| assignment::is_valid(ids));
     let all = row.required("Replicas", "different broker ids such as 1,2,3", distinct)?;
     // Every version prints the ISR next, so the replicas may be incomplete without it.
-    let mut in_sync = row.required("Isr", "broker ids such as 1,2,3", isr)?;
-    let offline = row.brokers("Offline")?;
-    let adding = row.brokers("Adding")?;
-    let removing = row.brokers("Removing")?;
-    let observers = row.brokers("Observers")?;
-
-    let mut replicas = assignment::except(&all, &adding).to_vec();
-    replicas.sort_by_key(|id| observers.contains(id));
-    if replicas.iter().all(|id| observers.contains(id)) {
-        return Err("every replica is an observer or is being added; expected at least one other".to_owned());
-    }
-
+    let isr = row.required("Isr", "broker ids such as 1,2,3", isr)?;
     let leader = row.get("Leader").unwrap_or_default();
-    let is_offline = leader == "-1" || leader.eq_ignore_ascii_case("none") || in_sync.is_empty();
-    // The last member of an ISR stays in it when its broker stops.
-    in_sync.retain(|id| all.contains(id) && (is_offline || !offline.contains(id)));
-    let lags = |id: &BrokerId| !in_sync.contains(id) && (!observers.contains(id) || offline.contains(id));
-    let is_moving = !adding.is_empty() || !removing.is_empty();
-    let mut partition = CensusPartition {
-        observers: replicas.iter().filter(|id| observers.contains(id)).count(),
-        out_of_sync: replicas.iter().copied().filter(lags).collect(),
-        joined: in_sync.iter().copied().filter(|id| observers.contains(id) || adding.contains(id)).collect(),
-        is_offline,
+    let described = DescribedPartition {
+        replicas: all,
+        isr,
+        leader: if leader.eq_ignore_ascii_case("none") {
+            Some(BrokerId(-1))
+        } else {
+            leader.parse().ok().map(BrokerId)
+        },
+        offline: row.brokers("Offline")?,
+        adding: row.brokers("Adding")?,
+        removing: row.brokers("Removing")?,
+        observers: row.brokers("Observers")?,
         eligible: row.brokers("Elr")?,
-        moving_to: if is_moving { assignment::except(&all, &removing).to_vec() } else { Vec::new() },
-        replicas,
-        ..CensusPartition::default()
     };
-    partition.set_leader(leader.parse().ok().map(BrokerId).filter(|id| !is_offline && in_sync.contains(id)));
-    Ok(partition)
+    described.into_census()
 }
 
 /// Splits `a=1,b=x,y,c={"d":1,"e":2}`. The tool does not escape commas, so a comma ends a value only if it is outside
@@ -265,8 +275,14 @@ impl Listed {
     fn finish(self) -> Declared {
         // Before 2.5, the heading's replication factor also counts replicas that are being added.
         let Some(fewest) = self.factors().min() else { return self.topic };
-        let in_order = self.partitions.into_iter().zip(0..);
-        let placement = in_order.map_while(|((number, it), expected)| (number == expected).then_some(it)).collect();
-        Declared { factor: Some(u16::try_from(fewest).unwrap_or(u16::MAX)), placement, ..self.topic }
+        let (mut placement, mut after_gap) = (Vec::new(), BTreeMap::new());
+        for (number, partition) in self.partitions {
+            if number as usize == placement.len() {
+                placement.push(partition);
+            } else {
+                after_gap.insert(number as usize, partition);
+            }
+        }
+        Declared { factor: Some(u16::try_from(fewest).unwrap_or(u16::MAX)), placement, after_gap, ..self.topic }
     }
 }

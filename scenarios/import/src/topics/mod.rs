@@ -8,6 +8,7 @@ mod assumed;
 mod brokers;
 mod census;
 mod constraints;
+mod described;
 mod fit;
 mod listing;
 mod resource;
@@ -16,21 +17,23 @@ mod state;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_scenario::census::{Census, CensusPartition, REPLICATION_FACTOR};
+use faultline_scenario::census::{Census, CensusPartition, REPLICATION_FACTOR, Unread};
 pub(crate) use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
 
 pub use self::assumed::assumed_brokers;
 pub(super) use self::constraints::{adopt_default_factors, is_confluent_server};
+pub use self::described::{DescribedPartition, LIVE_TOPICS, add_live_topic};
+pub use self::listing::is_listing;
 use self::resource::{Cluster, Owner};
 pub(super) use self::resource::{has_only_topics, has_resource, is_resource};
 pub use self::sample::{DEFAULT_MAX_PARTITIONS, MOST_PARTITIONS};
 use super::evidence::{Evidence, Import};
 use super::properties::Property;
-use super::several::{File, Imported};
+use super::several::File;
 use super::{Answers, Findings, ImportError, Place, Remark};
 
 /// A topic as a file describes it.
@@ -47,6 +50,8 @@ struct Declared {
     open_factor: Option<usize>,
     /// The partitions from 0 up to the first that is not listed.
     placement: Vec<CensusPartition>,
+    /// The listed partitions after that one, by number.
+    after_gap: BTreeMap<usize, CensusPartition>,
     /// Whether a reassignment is in progress.
     is_moving: bool,
     /// Whether a partition has observers.
@@ -85,8 +90,8 @@ pub(super) struct Topics {
     declared: Vec<Declared>,
     /// The `Kafka` resources in the same files.
     clusters: Vec<Cluster>,
-    /// The listings in which the tool reports that it failed.
-    failed: Vec<String>,
+    /// The first line of each listing which shows that it lacks something.
+    damage: Vec<Unread>,
     /// Whether they come from a running cluster, whose known brokers are all live.
     pub(super) is_live: bool,
     findings: Findings,
@@ -94,7 +99,7 @@ pub(super) struct Topics {
 
 /// Returns whether a file describes topics and no cluster.
 pub fn is_topics(file: &str, text: &str) -> bool {
-    resource::has_only_topics(text) || !super::is_yaml(file) && listing::is_listing(text)
+    resource::has_only_topics(text) || !super::is_yaml(file) && is_listing(text)
 }
 
 /// Like [`crate::topics()`], and replaces the topics of the census too.
@@ -113,15 +118,6 @@ pub fn apply_topics(import: &mut Import, files: &[File<'_>], answers: &Answers) 
     census.complete(scenario);
     census.is_confluent_server |= is_confluent_server(scenario, census, &[]);
     Ok(())
-}
-
-/// Lets `update` add what no listing shows, such as sizes. It gets each partition with its topic and number.
-pub fn update_partitions(imported: &mut Imported, mut update: impl FnMut(&str, usize, &mut CensusPartition)) {
-    for topic in &mut imported.topics.declared {
-        for (number, partition) in topic.placement.iter_mut().enumerate() {
-            update(&topic.name, number, partition);
-        }
-    }
 }
 
 impl Topics {
@@ -173,8 +169,8 @@ impl Topics {
                 .entry(found.what.setting.clone())
                 .or_insert_with(|| format!("{}:{}", found.file, found.line));
         }
-        for file in self.failed.drain(..) {
-            target.census.guess(format!("Topics may be missing, since `kafka-topics` failed in {file}; run it again."));
+        for unread in self.damage.drain(..) {
+            target.census.add_unread(unread);
         }
         target.scenario.add_not_simulated(findings.not_simulated.iter().map(|found| found.what.clone()).filter(
             |what| {

@@ -127,6 +127,7 @@ fn topic(file: &str, resource: &Node, findings: &mut Findings) -> Option<Declare
     });
     let cluster = node_pools::cluster_of(resource).filter(|name| !has_placeholder(name)).map(str::to_owned);
     Some(Declared {
+        after_gap: Default::default(),
         file: file.to_owned(),
         line: place.line,
         name,

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use faultline_import::{self as import, Import, Remark, borrowed};
-use faultline_observer::describe::{Description, Permission};
+use faultline_import::{self as import, DescribedPartition, Import, LIVE_TOPICS, Remark, borrowed};
+use faultline_observer::describe::{Description, Partition, Permission};
 use faultline_scenario::census::{CensusPartition, Fact, Origin, Platform, Unread};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::{NotSimulated, start};
 use faultline_types::id::BrokerId;
+use faultline_types::kafka::dynamic_config::UNCLEAN_ELECTION;
 use faultline_types::kafka::start::GroupStart;
 use faultline_types::time::Span;
 
@@ -18,6 +19,8 @@ use crate::{Failure, input};
 
 /// Longest time that a run spends on building up a real group's lag. The real load is often far above the simulated one.
 const MAX_LAG_TIME: Span = Span::from_secs(120);
+/// The origin of the facts.
+const PLACE: &str = "the running cluster";
 const TRANSACTIONS: &str = "transaction.version";
 const ELIGIBLE_REPLICAS: &str = "eligible.leader.replicas.version";
 
@@ -69,19 +72,22 @@ impl ClusterArgs {
         let detected = line.and_then(|line| Some((line, kafka_version(line).ok()?)));
         answers.kafka = answers.kafka.or(detected.map(|(_, version)| version));
         let brokers = live::broker_files(live);
-        let topics = live::topic_listing(live);
         let all = import::Files {
             brokers: &borrowed(&brokers),
             ensembles: &borrowed(&files.ensemble),
             mirror_makers: &borrowed(&files.mirror_makers),
-            topics: &borrowed(topics.as_slice()),
             ..import::Files::default()
         };
         let mut imported = import::live_cluster(&all, &answers).map_err(|errors| input::list(&errors))?;
-        import::update_partitions(&mut imported, |topic, number, partition| add_sizes(live, topic, number, partition));
+        for (name, topic) in &live.topics {
+            let placement: Result<_, _> = topic.partitions.values().map(|real| census_partition(real, live)).collect();
+            let placement = placement.map_err(|why| Failure::Input(format!("topic {name}: {why}")))?;
+            import::add_live_topic(&mut imported, name, &topic.properties, placement);
+        }
         let mut import = files.with_clients(imported, name).map_err(Failure::Input)?;
         // The user has no such files in which to look up a line.
-        let generated: Vec<String> = brokers.into_iter().chain(topics).map(|(name, _)| name).collect();
+        let generated: Vec<String> =
+            brokers.into_iter().map(|(name, _)| name).chain([LIVE_TOPICS.to_owned()]).collect();
         import.remarks.iter_mut().for_each(|remark| remark.omit_line_in(&generated));
         "Imported from a live cluster.".clone_into(&mut import.scenario.description);
         if let Some((line, _)) = detected {
@@ -90,6 +96,10 @@ impl ClusterArgs {
             import.remarks.push(Remark::assumed(text));
         }
         if live.voters.keys().any(|id| !live.brokers.contains_key(id)) {
+            // A controller takes the default from its own file (`ConfigurationControlManager.getTopicConfig`).
+            if !live.brokers.values().all(|broker| broker.dynamic.contains(UNCLEAN_ELECTION)) {
+                import.censuses[0].origins.insert(Fact::UncleanElection, Origin::Assumed);
+            }
             let text = "the controllers have the brokers' settings, since theirs were not read";
             import.remarks.push(Remark::assumed(text.to_owned()));
         }
@@ -100,7 +110,7 @@ impl ClusterArgs {
         census.platform = platform(live);
         for (_, origin) in census.origins.iter_mut().filter(|(fact, _)| **fact != Fact::Acks) {
             if *origin != Origin::Assumed && !matches!(origin, Origin::Read(flag) if flag.starts_with("--")) {
-                *origin = Origin::Read("the running cluster".to_owned());
+                *origin = Origin::Read(PLACE.to_owned());
             }
         }
         apply_features(live, &mut import);
@@ -112,17 +122,56 @@ impl ClusterArgs {
     }
 }
 
-fn add_sizes(live: &Description, topic: &str, number: usize, partition: &mut CensusPartition) {
-    let Some(real) = live.topics.get(topic).and_then(|topic| topic.partitions.get(&(number as i32))) else { return };
-    partition.size = real.size;
-    partition.lag = real.lag.iter().map(|(id, bytes)| (BrokerId(*id), *bytes)).collect();
+/// Imports a live cluster as `--bootstrap-server` does without any other flag.
+///
+/// # Errors
+/// A setting of the cluster cannot be simulated.
+pub fn import_description(live: &Description) -> Result<Import, Failure> {
+    ClusterArgs::default().import_live("imported", &[], live)
 }
 
-/// Records the stopped voters, the active controller and the write rates.
+fn census_partition(real: &Partition, live: &Description) -> Result<CensusPartition, String> {
+    let ids = |ids: &[i32]| Vec::from_iter(ids.iter().copied().map(BrokerId));
+    let impaired = Vec::from_iter(real.impaired.iter().map(|(id, impairment)| (BrokerId(*id), *impairment)));
+
+    // A broker that has just stopped may still be in the ISR. So may an impaired one, which leaves it unless it is the last.
+    let mut offline = ids(&real.isr);
+    offline.retain(|id| !live.brokers.contains_key(&id.0));
+    let with_impaired = Vec::from_iter(offline.iter().copied().chain(impaired.iter().map(|(id, _)| *id)));
+    if real.isr.iter().any(|id| !with_impaired.contains(&BrokerId(*id))) {
+        offline = with_impaired;
+    }
+
+    let described = DescribedPartition {
+        replicas: ids(&real.replicas),
+        isr: ids(&real.isr),
+        leader: Some(BrokerId(real.leader)),
+        offline,
+        adding: ids(&real.adding),
+        removing: ids(&real.removing),
+        observers: Vec::new(),
+        eligible: ids(&real.eligible),
+    };
+    let lag = real.lag.iter().map(|(id, bytes)| (BrokerId(*id), *bytes)).collect();
+    Ok(CensusPartition { size: real.size, lag, impaired, ..described.into_census()? })
+}
+
+/// Records the state of the servers and of the links between them.
 fn apply_state(live: &Description, Import { scenario, censuses, .. }: &mut Import) {
+    let stopped = live.stopped_voters.iter().copied().map(BrokerId);
     let mut state = start::clear(scenario).unwrap_or_default();
-    state.stopped.extend(live.stopped_voters.iter().copied().map(BrokerId));
+    state.stopped.extend(stopped.clone());
     start::set(scenario, state);
+    censuses[0].add_stopped(stopped, scenario, PLACE);
+
+    let reading = &mut censuses[0].reading;
+    reading.is_live = true;
+    reading.broken_links = live.broken_links.iter().map(|(from, to)| (BrokerId(*from), BrokerId(*to))).collect();
+    reading.throttles = live.throttles().into_iter().map(|(id, rate)| (BrokerId(id), rate)).collect();
+    if let Some(problem) = &live.disagreement {
+        let remedy = "Waiting helps only if the controller can reach both: check that, and read the cluster again.";
+        censuses[0].add_unread(Unread::new(PLACE, problem, remedy).hiding([Fact::Placement]));
+    }
     censuses[0].controller = live.controller.map(BrokerId);
     censuses[0].write_rates =
         live.brokers.iter().filter_map(|(id, it)| Some((BrokerId(*id), it.write_rate?))).collect();
@@ -159,7 +208,7 @@ fn report_denied(live: &Description, Import { censuses, remarks, .. }: &mut Impo
         let problem = format!("the credentials lack {permission}, so {missing} were not read");
         remarks.push(Remark::notice(format!("warning: {problem}")));
         let remedy = format!("Allow {permission}, or pass other credentials with --command-config.");
-        censuses[0].add_unread(Unread::new("the running cluster", problem, remedy).hiding(facts.iter().copied()));
+        censuses[0].add_unread(Unread::new(PLACE, problem, remedy).hiding(facts.iter().copied()));
     };
     for permission in &live.denied {
         match permission {
@@ -236,7 +285,7 @@ fn report_missing(live: &Description, Import { censuses, remarks, .. }: &mut Imp
     }
     if !live.unreadable.is_empty() {
         let problem = format!("it did not describe {}", first_few(&live.unreadable));
-        let unread = Unread::new("the running cluster", problem, "Check the ACLs, and read it again.");
+        let unread = Unread::new(PLACE, problem, "Check the ACLs and the controller, and read it again.");
         remarks.push(Remark::notice(format!("warning: {unread}")));
         censuses[0].add_unread(unread.hiding([Fact::Placement]));
     }
@@ -244,7 +293,7 @@ fn report_missing(live: &Description, Import { censuses, remarks, .. }: &mut Imp
 
 #[test]
 fn a_live_import_keeps_internal_topics_features_and_stopped_brokers() {
-    use faultline_observer::describe::{Broker, Partition, Topic};
+    use faultline_observer::describe::{Broker, Topic};
 
     let properties = [("process.roles", "broker"), ("node.id", "1"), ("min.insync.replicas", "3")];
     let properties = properties.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
@@ -277,7 +326,7 @@ fn a_live_import_keeps_internal_topics_features_and_stopped_brokers() {
 
 #[test]
 fn a_missing_permission_or_a_stopped_voter_reaches_the_import() {
-    use faultline_observer::describe::{Broker, Partition, Topic};
+    use faultline_observer::describe::{Broker, Topic};
 
     let partition =
         Partition { leader: 2, replicas: vec![1, 2], isr: vec![2], size: 9, lag: vec![(1, 5)], ..Partition::default() };

@@ -2,7 +2,7 @@
 
 mod choose;
 mod files;
-mod live;
+pub mod live;
 mod paths;
 mod reassignment;
 mod topics;

@@ -51,7 +51,9 @@ async fn committed(mut broker: Connection) -> Result<Vec<(String, Offsets)>, Err
 
     let mut groups = Vec::new();
     // A group without a protocol only stores offsets. Connect's workers and share groups commit none.
-    for group in listed.groups.into_iter().filter(|group| matches!(group.protocol_type.as_str(), "" | "consumer")) {
+    for group in
+        listed.groups.into_iter().filter(|group| matches!(group.protocol_type.as_str(), "" | "consumer" | "streams"))
+    {
         let name = group.group_id.to_string();
         let request = OffsetFetchRequest::default().with_group_id(group.group_id).with_topics(None);
         let response = broker.call(7, &request).await?;
@@ -59,6 +61,9 @@ async fn committed(mut broker: Connection) -> Result<Vec<(String, Offsets)>, Err
 
         let mut offsets = Offsets::new();
         for topic in response.topics {
+            for partition in &topic.partitions {
+                check(partition.error_code, None).map_err(|error| error.about(format_args!("group {name}")))?;
+            }
             let known = topic.partitions.iter().filter(|partition| partition.committed_offset >= 0);
             let known = known.map(|partition| (partition.partition_index, partition.committed_offset));
             offsets.insert(topic.name.to_string(), known.collect());

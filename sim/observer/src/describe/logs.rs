@@ -1,23 +1,29 @@
-//! Derives sizes, lags and write rates from two readings of every broker's logs (DescribeLogDirs).
+//! Reads the sizes of a broker's logs (DescribeLogDirs), and derives write rates from two readings.
 
 use std::collections::BTreeMap;
 
+use kafka_protocol::ResponseError;
 use kafka_protocol::messages::DescribeLogDirsRequest;
 use tokio::time::Instant;
 
-use super::{Description, Permission};
+use super::{Description, Permission, ask};
 use crate::connection::Connection;
-use crate::error::Error;
+use crate::error::{Error, check};
+
+/// The logs of each live broker; `None` without permission.
+pub(super) type AllLogs = BTreeMap<i32, Option<Logs>>;
 
 /// The logs of one broker at one moment.
 pub(super) struct Logs {
     at: Instant,
     /// The number and the bytes of each partition, by topic and in ascending order.
     sizes: BTreeMap<String, Vec<(i32, u64)>>,
+    pub(super) has_failed_directory: bool,
 }
 
 impl Logs {
-    fn size(&self, topic: &str, number: i32) -> Option<u64> {
+    /// Returns the bytes in a replica's log; `None` if no online directory has it.
+    pub(super) fn size(&self, topic: &str, number: i32) -> Option<u64> {
         let sizes = self.sizes.get(topic)?;
         Some(sizes[sizes.binary_search_by_key(&number, |(number, _)| *number).ok()?].1)
     }
@@ -36,27 +42,28 @@ impl Logs {
 
 /// Returns a broker's logs; `None` without permission, for which older brokers return no directory and no error.
 pub(super) async fn read(broker: &mut Connection) -> Result<Option<Logs>, Error> {
-    let response = broker.call(4, &DescribeLogDirsRequest::default().with_topics(None)).await?;
+    let response = ask(broker, 4, &DescribeLogDirsRequest::default().with_topics(None)).await?;
+    if response.error_code != ResponseError::ClusterAuthorizationFailed.code() {
+        check(response.error_code, None).map_err(|error| error.about("DescribeLogDirs"))?;
+    }
     if response.results.is_empty() {
         return Ok(None);
     }
+
+    let (online, failed): (Vec<_>, Vec<_>) = response.results.iter().partition(|directory| directory.error_code == 0);
     let mut sizes: BTreeMap<String, Vec<(i32, u64)>> = BTreeMap::new();
-    for topic in response.results.iter().flat_map(|directory| &directory.topics) {
+    for topic in online.into_iter().flat_map(|directory| &directory.topics) {
         let current = topic.partitions.iter().filter(|partition| !partition.is_future_key);
         let own = current.map(|partition| (partition.partition_index, partition.partition_size.max(0) as u64));
         sizes.entry(topic.name.to_string()).or_default().extend(own);
     }
     sizes.retain(|_, sizes| !sizes.is_empty());
     sizes.values_mut().for_each(|sizes| sizes.sort_unstable());
-    Ok(Some(Logs { at: Instant::now(), sizes }))
+    Ok(Some(Logs { at: Instant::now(), sizes, has_failed_directory: !failed.is_empty() }))
 }
 
-/// Adds the sizes, lags and write rates to a description that has its topics.
-pub(super) fn compare(
-    earlier: &BTreeMap<i32, Option<Logs>>,
-    later: &BTreeMap<i32, Option<Logs>>,
-    all: &mut Description,
-) {
+/// Adds the write rates, and the topics that have logs but no metadata, to a description that has its topics.
+pub(super) fn compare(earlier: &AllLogs, later: &AllLogs, all: &mut Description) {
     for (id, broker) in &mut all.brokers {
         let (Some(Some(earlier)), Some(Some(later))) = (earlier.get(id), later.get(id)) else {
             all.denied.insert(Permission::Cluster);
@@ -66,21 +73,5 @@ pub(super) fn compare(
         // Metadata omits such a topic without an error.
         let is_hidden = |name: &&String| !all.topics.contains_key(*name) && !all.unreadable.contains(name);
         all.hidden.extend(later.sizes.keys().filter(is_hidden).filter(|name| *name != "__cluster_metadata").cloned());
-    }
-
-    for (name, topic) in &mut all.topics {
-        for (number, partition) in &mut topic.partitions {
-            let size = |logs: &BTreeMap<i32, Option<Logs>>, id| {
-                Some(logs.get(&id)?.as_ref()?.size(name, *number).unwrap_or(0))
-            };
-            partition.size = size(later, partition.leader).unwrap_or(0);
-            // A replica that has what the leader had a moment earlier is keeping up.
-            let needed = size(earlier, partition.leader).unwrap_or(0).min(partition.size);
-            for id in partition.replicas.iter().filter(|id| !partition.isr.contains(id)) {
-                if let Some(own) = size(later, *id).filter(|own| *own < needed) {
-                    partition.lag.push((*id, partition.size - own));
-                }
-            }
-        }
     }
 }

@@ -2,20 +2,25 @@
 
 mod groups;
 mod logs;
+mod progress;
 mod quorum;
 mod topics;
+mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use faultline_bridge::observe::requests::HostNames;
 use faultline_bridge::observe::setup::Security;
-use kafka_protocol::messages::MetadataRequest;
+use faultline_scenario::census::Impairment;
+use kafka_protocol::messages::{ApiKey, MetadataRequest};
+use kafka_protocol::protocol::Request;
 use tokio::task::JoinSet;
-use tokio::time::Instant;
 
+use self::logs::AllLogs;
 use crate::cluster::{METADATA, REQUEST_TIMEOUT};
-use crate::configs::{BROKER_RESOURCE, Config, DEFAULT_SOURCE, permitted};
+use crate::configs::{BROKER_RESOURCE, Config, DEFAULT_SOURCE, Permitted, permitted};
+pub use crate::connection::Acceptor;
 use crate::connection::{Connection, Dialer, endpoint, within};
 use crate::error::Error;
 
@@ -64,6 +69,12 @@ pub struct Description {
     pub controller: Option<i32>,
     /// The voters that do not fetch from the active controller, or are behind it.
     pub stopped_voters: BTreeSet<i32>,
+    /// The live brokers that do not follow the metadata log.
+    pub detached: BTreeSet<i32>,
+    /// A lasting difference between the brokers' metadata, as a clause.
+    pub disagreement: Option<String>,
+    /// Each follower with a leader from which it replicates nothing, although it should.
+    pub broken_links: BTreeSet<(i32, i32)>,
     /// Whether the brokers keep their metadata in ZooKeeper.
     pub uses_zookeeper: bool,
     /// The permissions on the cluster that the credentials lack.
@@ -97,6 +108,8 @@ pub struct Broker {
     pub rack: Option<String>,
     /// The effective values of the properties that are set, in a file or dynamically. Kafka hides sensitive ones.
     pub properties: BTreeMap<String, String>,
+    /// The names of those that are set dynamically.
+    pub dynamic: BTreeSet<String>,
     /// Bytes per second by which its logs grew while they were read.
     pub write_rate: Option<u64>,
 }
@@ -115,9 +128,11 @@ pub struct Topic {
 pub struct Partition {
     /// Its leader; -1 if it has none.
     pub leader: i32,
+    /// The epoch of that leader.
+    pub leader_epoch: i32,
     /// Its replicas, preferred leader first.
     pub replicas: Vec<i32>,
-    /// Its in-sync replicas.
+    /// The replicas that every broker with the newest epoch has in its ISR.
     pub isr: Vec<i32>,
     /// The replicas that a running reassignment adds. They are among `replicas`.
     pub adding: Vec<i32>,
@@ -129,6 +144,38 @@ pub struct Partition {
     pub size: u64,
     /// Bytes by which the logs of live replicas outside the ISR are smaller than the leader's was a moment earlier.
     pub lag: Vec<(i32, u64)>,
+    /// The replicas on live brokers that do not count, whatever the ISR says.
+    pub impaired: Vec<(i32, Impairment)>,
+}
+
+impl Description {
+    /// Returns the rate at which each broker may catch up, in bytes per second, if any topic has throttled replicas.
+    pub fn throttles(&self) -> BTreeMap<i32, u64> {
+        let is_throttled = |topic: &Topic| {
+            topic.properties.iter().any(|(name, value)| name.ends_with(".throttled.replicas") && !value.is_empty())
+        };
+        let mut rates = BTreeMap::new();
+        if self.topics.values().any(is_throttled) {
+            for (id, broker) in &self.brokers {
+                // Kafka ignores such a property in a file.
+                let names = broker.dynamic.iter().filter(|name| name.ends_with(".replication.throttled.rate"));
+                if let Some(rate) = names.filter_map(|name| broker.properties.get(name)?.parse().ok()).min() {
+                    rates.insert(*id, rate);
+                }
+            }
+        }
+        rates
+    }
+}
+
+impl Partition {
+    /// Records evidence against a replica, unless there is graver evidence.
+    fn impair(&mut self, replica: i32, impairment: Impairment) {
+        match self.impaired.iter_mut().find(|(id, _)| *id == replica) {
+            Some((_, known)) => *known = impairment.min(*known),
+            None => self.impaired.push((replica, impairment)),
+        }
+    }
 }
 
 /// Describes the cluster of the first of `servers` (`HOST:PORT`) that responds.
@@ -153,6 +200,15 @@ pub fn describe(servers: &[String], security: &Security) -> Result<Description, 
     crate::block_on(async { tokio::time::timeout(TIME_LIMIT, describe).await.map_err(late)? })
 }
 
+/// Like [`describe`], through connections in memory, and on the caller's clock. It must run in a `LocalSet`.
+///
+/// # Errors
+/// See [`describe`].
+pub async fn describe_in_memory(server: &str, acceptor: Acceptor) -> Result<Description, Error> {
+    let dialer = Dialer::in_memory(acceptor);
+    within(TIME_LIMIT, async { read(&dialer, within(REQUEST_TIMEOUT, dialer.connect(server)).await?).await }).await
+}
+
 async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description, Error> {
     let mut all = Description {
         features: connection.features.clone(),
@@ -160,7 +216,7 @@ async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description
         ..Description::default()
     };
     let no_topics = MetadataRequest::default().with_topics(Some(Vec::new()));
-    let metadata = within(REQUEST_TIMEOUT, connection.call(METADATA, &no_topics)).await?;
+    let metadata = ask(&mut connection, METADATA, &no_topics).await?;
     for broker in &metadata.brokers {
         let rack = broker.rack.as_deref().map(str::to_owned);
         all.brokers.insert(
@@ -169,34 +225,38 @@ async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description
         );
     }
 
-    let began = Instant::now();
     let earlier_quorum = quorum::read(&mut connection, &mut all).await?;
-    let mut earlier_logs = BTreeMap::new();
-    for (id, (configs, logs)) in ask_brokers(dialer, &all, configs_and_logs).await? {
-        all.denied.extend(configs.is_none().then_some(Permission::BrokerConfigs));
-        let configs = configs.unwrap_or_default();
-        all.release = all.release.or_else(|| release(&connection, &configs));
-        let set = configs.into_iter().filter(|config| config.source != DEFAULT_SOURCE);
-        all.brokers.entry(id).or_default().properties = set.map(|config| (config.name, config.value)).collect();
-        earlier_logs.insert(id, logs);
-    }
-    tokio::time::sleep_until(began + INTERVAL).await;
+    let earlier_logs = read_brokers(dialer, &connection, &mut all).await?;
+    tokio::time::sleep(INTERVAL).await;
 
     // The partitions come after the wait, so that the answer rests on their newest state.
     let later_logs = ask_brokers(dialer, &all, async |_, mut broker: Connection| logs::read(&mut broker).await).await?;
     quorum::compare(earlier_quorum, &mut connection, &mut all).await?;
-    topics::read(&mut connection, &mut all).await?;
-    logs::compare(&earlier_logs, &later_logs, &mut all);
-
-    // In KRaft mode, Metadata names any broker, which forwards the request.
-    if let Some(controller) = all.brokers.get(&metadata.controller_id.0) {
-        let listener = endpoint(&controller.host, controller.port);
-        let mut controller = within(REQUEST_TIMEOUT, dialer.connect(&listener)).await?;
-        topics::add_reassignments(&mut controller, &mut all).await?;
-        if all.uses_zookeeper {
-            all.controller = Some(metadata.controller_id.0);
-        }
+    views::read(dialer, &mut all).await?;
+    if all.uses_zookeeper {
+        topics::probe_sessions(dialer, &all).await?;
     }
+
+    // In KRaft mode, Metadata names any live broker, which forwards requests. The bootstrap server may be a fenced one,
+    // whose view was not compared.
+    match all.brokers.get(&metadata.controller_id.0) {
+        Some(controller) => {
+            connection = within(REQUEST_TIMEOUT, dialer.connect(&endpoint(&controller.host, controller.port))).await?;
+            let about = |error: Error| error.about(format_args!("broker {}", metadata.controller_id.0));
+            topics::add_reassignments(&mut connection, &mut all).await.map_err(about)?;
+            if all.uses_zookeeper {
+                all.controller = Some(metadata.controller_id.0);
+            }
+        }
+        None => all.unreadable.push("its controller".to_owned()),
+    }
+    topics::read(&mut connection, &mut all).await?;
+
+    logs::compare(&earlier_logs, &later_logs, &mut all);
+    if !all.hidden.is_empty() {
+        topics::drop_strays(&mut connection, &mut all).await?;
+    }
+    progress::check(dialer, [earlier_logs, later_logs], &mut all).await?;
 
     // No verdict depends on the groups, so a coordinator that is loading must not prevent one.
     match within(REQUEST_TIMEOUT, groups::read(dialer, &all)).await {
@@ -206,9 +266,38 @@ async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description
     Ok(all)
 }
 
-async fn configs_and_logs(id: i32, mut broker: Connection) -> Result<(Option<Vec<Config>>, Option<logs::Logs>), Error> {
-    let (configs, denied) = permitted(&mut broker, BROKER_RESOURCE, &[id.to_string()]).await?;
-    Ok((denied.is_empty().then_some(configs), logs::read(&mut broker).await?))
+/// Adds the properties of the brokers, and returns their logs.
+async fn read_brokers(dialer: &Dialer, bootstrap: &Connection, all: &mut Description) -> Result<AllLogs, Error> {
+    let read = async |id: i32, mut broker: Connection| {
+        let configs = within(REQUEST_TIMEOUT, permitted(&mut broker, BROKER_RESOURCE, &[id.to_string()])).await;
+        Ok((configs.map_err(|error| error.about("DescribeConfigs"))?, logs::read(&mut broker).await?))
+    };
+    let mut all_logs = AllLogs::new();
+    for (id, (Permitted { configs, denied, .. }, logs)) in ask_brokers(dialer, all, read).await? {
+        if !denied.is_empty() {
+            all.denied.insert(Permission::BrokerConfigs);
+        }
+        all.release = all.release.take().or_else(|| release(bootstrap, &configs));
+
+        let broker = all.brokers.entry(id).or_default();
+        for config in configs.into_iter().filter(|config| config.source != DEFAULT_SOURCE) {
+            if config.is_dynamic() {
+                broker.dynamic.insert(config.name.clone());
+            }
+            broker.properties.insert(config.name, config.value);
+        }
+        all_logs.insert(id, logs);
+    }
+    Ok(all_logs)
+}
+
+/// Sends a request in the newest version up to `newest`. An error names the request.
+async fn ask<R: Request>(server: &mut Connection, newest: i16, request: &R) -> Result<R::Response, Error> {
+    let response = within(REQUEST_TIMEOUT, server.call(newest, request)).await;
+    response.map_err(|error| match ApiKey::try_from(R::KEY) {
+        Ok(key) => error.about(format_args!("{key:?}")),
+        Err(_) => error,
+    })
 }
 
 /// Calls `ask` with a connection to each live broker, and returns the results by broker id.
@@ -217,14 +306,24 @@ async fn ask_brokers<T: 'static>(
     cluster: &Description,
     ask: impl AsyncFn(i32, Connection) -> Result<T, Error> + Clone + 'static,
 ) -> Result<BTreeMap<i32, T>, Error> {
+    ask_some_brokers(dialer, cluster, PARALLEL_BROKERS, ask).await
+}
+
+/// Like [`ask_brokers`], with `parallel` brokers at a time.
+async fn ask_some_brokers<T: 'static>(
+    dialer: &Dialer,
+    cluster: &Description,
+    parallel: usize,
+    ask: impl AsyncFn(i32, Connection) -> Result<T, Error> + Clone + 'static,
+) -> Result<BTreeMap<i32, T>, Error> {
     let mut waiting = cluster.brokers.iter();
     let mut tasks = JoinSet::new();
     let mut results = BTreeMap::new();
     loop {
-        for (&id, broker) in waiting.by_ref().take(PARALLEL_BROKERS - tasks.len()) {
+        for (&id, broker) in waiting.by_ref().take(parallel - tasks.len()) {
             let (dialer, ask, listener) = (dialer.clone(), ask.clone(), endpoint(&broker.host, broker.port));
             tasks.spawn_local(async move {
-                let result = within(REQUEST_TIMEOUT, async { ask(id, dialer.connect(&listener).await?).await }).await;
+                let result = async { ask(id, within(REQUEST_TIMEOUT, dialer.connect(&listener)).await?).await }.await;
                 (id, result.map_err(|error| error.about(format_args!("broker {id} at {listener}"))))
             });
         }

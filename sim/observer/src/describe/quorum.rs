@@ -33,7 +33,7 @@ pub(super) async fn read(connection: &mut Connection, all: &mut Description) -> 
     Ok(Some(quorum))
 }
 
-/// Reads the quorum again, and records the voters that have not kept up since the `earlier` reading.
+/// Reads the quorum again, and records the voters and brokers that have not kept up since the `earlier` reading.
 pub(super) async fn compare(
     earlier: Option<PartitionData>,
     connection: &mut Connection,
@@ -43,18 +43,36 @@ pub(super) async fn compare(
         && let Some(later) = read(connection, all).await?
     {
         all.stopped_voters = stalled(&earlier, &later).collect();
+        // A broker that is no voter fetches as an observer. A response without any says nothing about them.
+        for id in all.brokers.keys() {
+            let follows = if all.voters.contains_key(id) {
+                !all.stopped_voters.contains(id)
+            } else {
+                later.observers.is_empty() || has_kept_up(*id, &earlier, &later)
+            };
+            if !follows {
+                all.detached.insert(*id);
+            }
+        }
     }
     Ok(())
 }
 
 fn stalled(earlier: &PartitionData, later: &PartitionData) -> impl Iterator<Item = i32> {
-    let followers = later.current_voters.iter().filter(|voter| voter.replica_id != later.leader_id);
-    let stalled = followers.filter(|voter| {
-        let before = earlier.current_voters.iter().find(|before| before.replica_id == voter.replica_id);
-        let has_fetched = voter.last_fetch_timestamp > before.map_or(-1, |before| before.last_fetch_timestamp);
-        !has_fetched || voter.log_end_offset < earlier.high_watermark
-    });
-    stalled.map(|voter| voter.replica_id.0)
+    // A node with a new disk fetches as an observer, while its old directory is still the voter.
+    let [earlier, later] = [earlier, later].map(|quorum| quorum.clone().with_observers(Vec::new()));
+    let voters = Vec::from_iter(later.current_voters.iter().map(|voter| voter.replica_id.0));
+    voters.into_iter().filter(move |id| *id != later.leader_id.0 && !has_kept_up(*id, &earlier, &later))
+}
+
+/// Returns whether a node has fetched between two readings, and has what was committed at the first.
+fn has_kept_up(id: i32, earlier: &PartitionData, later: &PartitionData) -> bool {
+    let progress = |quorum: &PartitionData| {
+        let own = quorum.current_voters.iter().chain(&quorum.observers).filter(|node| node.replica_id.0 == id);
+        own.map(|node| (node.last_fetch_timestamp, node.log_end_offset)).max().unwrap_or((-1, -1))
+    };
+    let ((fetched_before, _), (fetched, log_end)) = (progress(earlier), progress(later));
+    fetched > fetched_before && log_end >= earlier.high_watermark
 }
 
 #[test]

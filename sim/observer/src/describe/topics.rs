@@ -1,55 +1,68 @@
-//! Reads the topics with their properties, ISRs, eligible leader replicas and reassignments.
+//! Reads the topics' properties, eligible leader replicas and reassignments.
 
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::describe_topic_partitions_request::{Cursor, TopicRequest};
+use kafka_protocol::messages::metadata_request::MetadataRequestTopic;
 use kafka_protocol::messages::{
     BrokerId, DescribeTopicPartitionsRequest, ListPartitionReassignmentsRequest, MetadataRequest, TopicName,
 };
 
-use super::{Description, Partition, Permission, Topic};
+use super::{Description, Permission, Topic, ask, ask_brokers};
 use crate::cluster::{METADATA, REQUEST_TIMEOUT};
-use crate::configs::{TOPIC_RESOURCE, TOPIC_SOURCE, permitted};
-use crate::connection::{Connection, text, within};
+use crate::configs::{Permitted, TOPIC_RESOURCE, TOPIC_SOURCE, permitted};
+use crate::connection::{Connection, Dialer, text, within};
 use crate::error::{Error, check};
 
 /// Number of topics in one request.
 const TOPICS_PER_REQUEST: usize = 500;
 
-fn ids(nodes: &[BrokerId]) -> Vec<i32> {
+pub(super) fn ids(nodes: &[BrokerId]) -> Vec<i32> {
     nodes.iter().map(|id| id.0).collect()
 }
 
-/// Adds the topics.
+/// Adds the properties and the eligible leader replicas of the topics, and drops those that were deleted meanwhile.
 pub(super) async fn read(connection: &mut Connection, all: &mut Description) -> Result<(), Error> {
-    let request = MetadataRequest::default().with_topics(None).with_allow_auto_topic_creation(false);
-    for topic in connection.call(METADATA, &request).await?.topics {
-        let Some(name) = topic.name.as_ref().map(|name| name.to_string()) else { continue };
-        if topic.partitions.is_empty() {
-            all.unreadable.push(name);
-            continue;
-        }
-        let partitions = topic.partitions.iter().map(|it| {
-            let partition = Partition {
-                leader: it.leader_id.0,
-                replicas: ids(&it.replica_nodes),
-                isr: ids(&it.isr_nodes),
-                ..Partition::default()
-            };
-            (it.partition_index, partition)
-        });
-        all.topics.insert(name, Topic { partitions: partitions.collect(), ..Topic::default() });
-    }
-
     for names in Vec::from_iter(all.topics.keys().cloned()).chunks(TOPICS_PER_REQUEST) {
-        let (configs, denied) = permitted(connection, TOPIC_RESOURCE, names).await?;
-        all.without_properties.extend(denied);
-        for config in configs.into_iter().filter(|config| config.source == TOPIC_SOURCE) {
-            all.topics.entry(config.resource).or_default().properties.insert(config.name, config.value);
+        let described = properties(connection, names).await?;
+        all.without_properties.extend(described.denied);
+        for name in described.unknown {
+            all.topics.remove(&name);
+        }
+        for config in described.configs.into_iter().filter(|config| config.source == TOPIC_SOURCE) {
+            if let Some(topic) = all.topics.get_mut(&config.resource) {
+                topic.properties.insert(config.name, config.value);
+            }
         }
     }
 
     if all.features.get("eligible.leader.replicas.version").is_some_and(|level| *level > 0) {
         add_eligible(connection, all).await?;
+    }
+    Ok(())
+}
+
+async fn properties(broker: &mut Connection, names: &[String]) -> Result<Permitted, Error> {
+    let reads_zookeeper = broker.uses_zookeeper();
+    let request = if reads_zookeeper { "DescribeConfigs, for which it reads ZooKeeper" } else { "DescribeConfigs" };
+    within(REQUEST_TIMEOUT, permitted(broker, TOPIC_RESOURCE, names)).await.map_err(|error| error.about(request))
+}
+
+/// Fails unless every broker has a working ZooKeeper session. It needs one to describe a topic (`ZkConfigRepository`).
+pub(super) async fn probe_sessions(dialer: &Dialer, cluster: &Description) -> Result<(), Error> {
+    let names = Vec::from_iter(cluster.topics.keys().take(1).cloned());
+    let probe = async move |_, mut broker: Connection| properties(&mut broker, &names).await.map(drop);
+    ask_brokers(dialer, cluster, probe).await.map(drop)
+}
+
+/// Forgets the hidden topics that do not exist. A broker can keep the log of a deleted one.
+pub(super) async fn drop_strays(connection: &mut Connection, all: &mut Description) -> Result<(), Error> {
+    let named = |name: &String| MetadataRequestTopic::default().with_name(Some(TopicName(text(name))));
+    let wanted = all.hidden.iter().map(named).collect();
+    let request = MetadataRequest::default().with_topics(Some(wanted)).with_allow_auto_topic_creation(false);
+    for topic in ask(connection, METADATA, &request).await?.topics {
+        if let Some(name) = topic.name.filter(|_| topic.error_code == ResponseError::UnknownTopicOrPartition.code()) {
+            all.hidden.remove(name.as_str());
+        }
     }
     Ok(())
 }
@@ -62,8 +75,9 @@ async fn add_eligible(connection: &mut Connection, all: &mut Description) -> Res
     for topics in wanted.chunks(TOPICS_PER_REQUEST) {
         let mut request = DescribeTopicPartitionsRequest::default().with_topics(topics.to_vec());
         loop {
-            let response = connection.call(0, &request).await?;
-            for topic in &response.topics {
+            let response = ask(connection, 0, &request).await?;
+            // Eligible replicas never make a stop safe, so a topic with an error can do without them.
+            for topic in response.topics.iter().filter(|topic| topic.error_code == 0) {
                 let Some(known) = topic.name.as_ref().and_then(|name| all.topics.get_mut(name.as_str())) else {
                     continue;
                 };
@@ -84,7 +98,7 @@ async fn add_eligible(connection: &mut Connection, all: &mut Description) -> Res
 /// Marks the replicas of running reassignments, which Metadata lists like any others.
 pub(super) async fn add_reassignments(controller: &mut Connection, all: &mut Description) -> Result<(), Error> {
     let request = ListPartitionReassignmentsRequest::default().with_topics(None);
-    let response = within(REQUEST_TIMEOUT, controller.call(0, &request)).await?;
+    let response = ask(controller, 0, &request).await?;
     if response.error_code == ResponseError::ClusterAuthorizationFailed.code() {
         all.denied.insert(Permission::Cluster);
     } else if check(response.error_code, None).is_err() {

@@ -22,7 +22,7 @@ use faultline_types::time::Span;
 use super::answer::MAX_PASSING_OUTAGE;
 use super::numbers::percent;
 use super::{applications, guests, readers, steps, transactions};
-use crate::result::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind};
+use crate::result::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, UNSAFE_STOP};
 
 /// Maximum number of names to list; longer lists become a count.
 pub(super) const MAX_NAMES: usize = 3;
@@ -63,6 +63,15 @@ pub(crate) fn add_lasting_harm(open: OpenOutages, deleted: u64, findings: &mut V
     if open.reads {
         findings.push(Finding::new(ENDLESS_READ_OUTAGE, "the read outage had not ended when the run did"));
     }
+}
+
+/// Returns the finding that the check before maintenance calls UNSAFE, if a producer met it.
+pub(crate) fn unsafe_stop(impact: &Impact, table: &CauseTable, topics: &TopicNames) -> Option<Finding> {
+    let stalls = impact.causes.iter().filter(|cause| Some(cause.explains) == UNSAFE_STOP.symptom());
+    let (cause, parts) = stalls.map(|cause| (cause, table.parts(cause))).find(|(_, parts)| parts.is_unsafe_stop)?;
+    let (partition, _) = parts.path?.partition?;
+    let name = topics.in_cluster(cause.cluster).partition(partition);
+    Some(Finding::new(UNSAFE_STOP, format!("a planned stop took {name} out of service")))
 }
 
 /// Returns all effects on clients. There is at least one.

@@ -92,6 +92,11 @@ pub(super) fn parts(cause: &Cause, result: &RunResult) -> CauseParts {
     parts
 }
 
+/// Returns the condition behind a run's longest write stall, without the names of its client and its faults.
+pub fn stall_cause(result: &RunResult) -> Option<String> {
+    Some(parts(main_cause(Symptom::WriteOutage, result)?, result).condition)
+}
+
 /// Returns the cause that contributes most to the figure that failed.
 pub(super) fn main_cause(symptom: Symptom, result: &RunResult) -> Option<&Cause> {
     let all = || causes_of(symptom, result);

@@ -258,6 +258,8 @@ kinds! {
     ENDLESS_READ_OUTAGE = "endless-read-outage", ConsumerDelay;
     /// A wrong clock made retention delete records before their time.
     EARLY_DELETION = "early-deletion", LostRecords;
+    /// A planned stop or restart took a partition offline or below min ISR.
+    UNSAFE_STOP = "unsafe-stop", WriteOutage;
 }
 
 impl Kind {

@@ -25,7 +25,7 @@ use faultline_scenario::Scenario;
 use faultline_types::defect::Defect;
 use faultline_types::time::Span;
 
-pub(crate) use self::finding::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE};
+pub(crate) use self::finding::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, UNSAFE_STOP};
 pub use self::finding::{Finding, Kind};
 use self::verdict::{Evidence, Verdict};
 use crate::report::answer::{Metrics, NamedCause, Status, not_simulated};
@@ -103,6 +103,7 @@ impl RunResult {
             findings.extend(slow_partition.and_then(|slow| effects::slow_partition(scenario, slow, &impact, &topics)));
         }
         effects::add_lasting_harm(open, deleted, &mut findings);
+        findings.extend(effects::unsafe_stop(&impact, &table, &topics));
         let denied = violations::name_denied(&finished.judgement, &mut findings);
         applications::add_findings(&review, &mut findings);
         findings.sort_by_key(|finding| Reverse(finding.status));

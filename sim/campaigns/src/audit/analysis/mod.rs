@@ -209,7 +209,14 @@ impl Finding {
 
     /// Returns whether it makes the cluster fail a standard failure.
     pub(super) fn applies_to(&self, failure: &Failure) -> bool {
-        self.problem <= Problem::Unusable || Loss::of(failure).is_some_and(|loss| self.losses.contains(&loss))
+        self.problem <= Problem::Unusable
+            || Loss::of(failure).is_some_and(|loss| self.losses.contains(&loss))
+            || failure.kind == Kind::RollingRestart && self.makes_stop_unsafe()
+    }
+
+    /// Returns whether even a controlled shutdown of one broker takes a partition or the quorum out of service.
+    fn makes_stop_unsafe(&self) -> bool {
+        self.problem <= Problem::BelowMinIsr && self.losses.contains(&Loss::Broker)
     }
 }
 
@@ -251,7 +258,8 @@ impl Analysis {
             let is_allowed = finding.problem == Problem::WeakAcks && goal.max_lost > 0;
             // Running clients know all brokers, so a bootstrap list matters only to one that restarts.
             let is_allowed = is_allowed || finding.problem == Problem::Bootstrap;
-            let is_covered = finding.losses.iter().any(|loss| loss.is_covered(goal));
+            let is_covered = finding.losses.iter().any(|loss| loss.is_covered(goal))
+                || goal.survive.contains(&Kind::RollingRestart) && finding.makes_stop_unsafe();
             finding.misses_goal = finding.problem <= Problem::Unusable || is_covered && !is_allowed;
             finding.affected.topics.values_mut().for_each(|numbers| numbers.sort_unstable());
         }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::timeline::many;
 use faultline_scenario::census::CensusPartition;
+use faultline_scenario::census::Impairment;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::start;
 use faultline_types::id::BrokerId;
@@ -107,7 +108,14 @@ impl Today<'_> {
 
     fn lagging(&self, problem: Problem, losses: Vec<Loss>, effect: String, affected: Affected) -> Finding {
         let behind: BTreeSet<BrokerId> = self.states(&affected).flat_map(|it| &it.out_of_sync).copied().collect();
-        Finding { affected, ..Finding::new(problem, losses, effect, self.likely_causes(&behind)) }
+        let impaired = self.states(&affected).flat_map(|partition| &partition.impaired);
+        let failed =
+            BTreeSet::from_iter(impaired.filter(|(_, why)| *why == Impairment::FailedDirectory).map(|(id, _)| *id));
+        let mut reason = self.likely_causes(&(&behind - &failed));
+        if !failed.is_empty() {
+            reason = format!("A log directory is offline: {}. {reason}", brokers(failed)).trim_end().to_owned();
+        }
+        Finding { affected, ..Finding::new(problem, losses, effect, reason) }
     }
 
     fn likely_causes(&self, behind: &BTreeSet<BrokerId>) -> String {
@@ -128,7 +136,8 @@ impl Today<'_> {
     /// Reports the stopped servers that no listed partition accounts for: voters, and brokers of unlisted topics.
     fn stopped_servers(&self) -> Option<Finding> {
         let cluster = &self.subject.scenario;
-        let state = start::of(cluster)?;
+        let mut state = start::of(cluster).cloned().unwrap_or_default();
+        state.stopped = self.subject.census.stopped(cluster);
         let is_down = |id: i32| match cluster.is_kraft() {
             true => state.stopped.contains(&BrokerId(id)),
             false => state.stopped_servers.iter().any(|sid| i32::from(sid.0) == id),
@@ -151,7 +160,7 @@ impl Today<'_> {
         let losses: Vec<Loss> = self.analysis.losses.iter().copied().filter(stops_quorum).collect();
         let deployment = cluster.deployment();
         let names =
-            Vec::from_iter(start::stopped_servers(state, &deployment).into_iter().map(|id| deployment.name(id)));
+            Vec::from_iter(start::stopped_servers(&state, &deployment).into_iter().map(|id| deployment.name(id)));
         let mut effect = format!(
             "{} stopped now ({})",
             if names.len() == 1 { "a server is" } else { "servers are" },

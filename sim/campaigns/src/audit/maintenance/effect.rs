@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_scenario::census::{Census, CensusPartition, CensusTopic};
+use faultline_scenario::census::{Census, CensusPartition, CensusTopic, Impairment};
 use faultline_scenario::{placement, start};
 use faultline_types::id::{BrokerId, Group};
 use faultline_types::kafka::constraints::Constraints;
@@ -60,6 +60,8 @@ pub struct Awaited {
     pub is_being_added: bool,
     /// Bytes that all its replicas lack, as far as that is known.
     pub lag: u64,
+    /// The gravest reason why waiting alone will not bring them in sync.
+    pub impairment: Option<Impairment>,
 }
 
 /// A consumer group that depends on affected partitions.
@@ -80,12 +82,14 @@ pub struct Effect {
     pub down: Down,
     /// Those of the nodes that are stopped already.
     pub stopped_already: Vec<BrokerId>,
-    /// The partitions that lose an in-sync replica or get worse, and then do not accept all writes.
+    /// The partitions that lose a replica or get worse, and then do not accept all writes.
     pub affected: BTreeMap<Condition, Partitions>,
     /// The other partitions that do not accept all writes.
     pub already: BTreeMap<Condition, Partitions>,
     /// The topics that may be affected, depending on their unknown replicas.
     pub undecided: Vec<String>,
+    /// The broken links, each from a follower to its leader, of which one end has a replica that the stop relies on.
+    pub broken_links: BTreeSet<(BrokerId, BrokerId)>,
     /// The quorum.
     pub quorum: Quorum,
     /// The number of further partitions that each broker's failure would leave in each condition.
@@ -105,9 +109,8 @@ impl Effect {
         let left = &running - &down.nodes;
         let stages = Vec::from_iter(down.earlier.iter().map(|nodes| &running - nodes));
         let mut effect = Self { quorum: quorum(then, &down), down, ..Self::default() };
-        if let Some(state) = start::of(&then.scenario) {
-            effect.stopped_already = effect.down.nodes.intersection(&state.stopped).copied().collect();
-        }
+        effect.stopped_already = Vec::from_iter(&effect.down.nodes & &then.census.stopped(&then.scenario));
+        let mut peers: BTreeSet<BrokerId> = BTreeSet::new();
         // Without a controlled shutdown, only a controller can replace a leader.
         let can_elect = effect.quorum.margin().is_some() || !effect.down.is_abrupt;
         let earlier: BTreeMap<&str, &CensusTopic> =
@@ -119,21 +122,27 @@ impl Effect {
             if topic.placement.is_empty() {
                 effect.add_unplaced(then, topic, &rules, &running);
             }
-            for (number, partition) in topic.placement.iter().enumerate() {
-                let partition = &*rules.after_promotions(partition, &stages);
+            let after_gap = then.census.reading.after_gaps.get(&topic.name).into_iter().flatten();
+            for (number, listed) in
+                topic.placement.iter().enumerate().chain(after_gap.map(|(number, it)| (*number, it)))
+            {
+                let partition = &*rules.after_promotions(listed, &stages);
                 let has_leader = can_elect || partition.current_leader().is_some_and(|id| left.contains(&id));
                 let condition =
                     if has_leader { rules.condition(partition, &|id| left.contains(&id)) } else { Condition::Offline };
                 let was = before.as_ref().and_then(|(placement, rules)| {
                     Some(rules.condition(placement.get(number)?, &|id| running_today.contains(&id)))
                 });
-                let loses_member = !partition.is_offline && partition.isr().any(|id| effect.down.nodes.contains(&id));
+                let loses_member = effect.takes_replica(partition, &running);
+                if loses_member {
+                    peers.extend(&partition.replicas);
+                }
 
                 if condition == Condition::Available {
                     effect.add_next_failures(partition, &rules, &left);
                 } else if loses_member || was.is_none_or(|was| condition < was) {
                     add(effect.affected.entry(condition).or_default(), topic, number);
-                    effect.add_remedy((topic, number), &rules, &running);
+                    effect.add_remedy((topic, number), listed, &rules, &running);
                 } else {
                     add(effect.already.entry(condition).or_default(), topic, number);
                 }
@@ -143,8 +152,26 @@ impl Effect {
         for (id, bytes) in then.census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|it| &it.lag) {
             effect.awaited.entry(*id).and_modify(|awaited| awaited.lag = awaited.lag.saturating_add(*bytes));
         }
+        // Either end may be cut off from further brokers, or from the controller. Stopping the follower is the remedy.
+        for &(follower, leader) in &then.census.reading.broken_links {
+            if !effect.down.nodes.contains(&follower) && (peers.contains(&follower) || peers.contains(&leader)) {
+                effect.broken_links.insert((follower, leader));
+            }
+        }
         effect.add_groups(&then.census);
         effect
+    }
+
+    /// Returns whether the stop takes a replica that serves a partition or could soon, so that it begins or prolongs an
+    /// outage. One in a failed directory needs the restart.
+    fn takes_replica(&self, partition: &CensusPartition, running: &BTreeSet<BrokerId>) -> bool {
+        let is_taken = |id: BrokerId| match partition.impairment_of(id) {
+            _ if !self.down.nodes.contains(&id) => false,
+            Some(Impairment::FailedDirectory) => false,
+            Some(_) => true,
+            None => running.contains(&id) || partition.isr().any(|member| member == id),
+        };
+        !partition.is_offline && partition.replicas.iter().copied().chain(partition.adding()).any(is_taken)
     }
 
     fn add_groups(&mut self, census: &Census) {
@@ -190,8 +217,13 @@ impl Effect {
     }
 
     /// Records the replicas that an affected partition should wait for, or that it has too few.
-    fn add_remedy(&mut self, (topic, number): (&CensusTopic, usize), rules: &Rules, running: &BTreeSet<BrokerId>) {
-        let partition = &topic.placement[number];
+    fn add_remedy(
+        &mut self,
+        (topic, number): (&CensusTopic, usize),
+        partition: &CensusPartition,
+        rules: &Rules,
+        running: &BTreeSet<BrokerId>,
+    ) {
         let stays = |id: BrokerId| !self.down.nodes.contains(&id);
         let would_do = |replicas: &Vec<BrokerId>| {
             !replicas.is_empty()
@@ -202,10 +234,13 @@ impl Effect {
         };
 
         let is_ready = |id: &BrokerId| {
-            running.contains(id) && partition.isr().chain(partition.ready_observers()).any(|it| it == *id)
+            running.contains(id)
+                && partition.impairment_of(*id).is_none()
+                && partition.isr().chain(partition.ready_observers()).any(|it| it == *id)
         };
         let mut behind = Vec::from_iter(replicas.iter().filter(|id| stays(**id) && !is_ready(id)));
-        behind.sort_by_key(|id| (!running.contains(id), partition.lag_of(**id)));
+        behind
+            .sort_by_key(|id| (partition.impairment_of(**id).is_some(), !running.contains(id), partition.lag_of(**id)));
         // The nearest replicas that are enough.
         let is_enough = |count: &usize| {
             let ready = |id| stays(id) && !behind[*count..].contains(&&id);
@@ -215,6 +250,7 @@ impl Effect {
             let id = *id;
             let awaited = self.awaited.entry(*id).or_default();
             awaited.is_running = running.contains(id);
+            awaited.impairment = awaited.impairment.into_iter().chain(partition.impairment_of(*id)).min();
             awaited.is_being_added |= !partition.replicas.contains(id);
             add(&mut awaited.partitions, topic, number);
         }
@@ -226,15 +262,22 @@ fn add(partitions: &mut Partitions, topic: &CensusTopic, number: usize) {
 }
 
 fn running_brokers(cluster: &Subject) -> BTreeSet<BrokerId> {
-    let is_stopped = |id: &BrokerId| start::of(&cluster.scenario).is_some_and(|state| state.stopped.contains(id));
-    cluster.scenario.cluster.kafka.initial_brokers().map(|broker| broker.id).filter(|id| !is_stopped(id)).collect()
+    let stopped = cluster.census.stopped(&cluster.scenario);
+    cluster
+        .scenario
+        .cluster
+        .kafka
+        .initial_brokers()
+        .map(|broker| broker.id)
+        .filter(|id| !stopped.contains(id))
+        .collect()
 }
 
 fn quorum(cluster: &Subject, down: &Down) -> Quorum {
     let scenario = &cluster.scenario;
     let state = start::of(scenario).cloned().unwrap_or_default();
     let (stopped, stopping): (BTreeSet<i32>, BTreeSet<i32>) = if scenario.is_kraft() {
-        (state.stopped.iter().map(|id| id.0).collect(), down.nodes.iter().map(|id| id.0).collect())
+        (cluster.census.stopped(scenario).iter().map(|id| id.0).collect(), down.nodes.iter().map(|id| id.0).collect())
     } else {
         (
             state.stopped_servers.iter().map(|sid| sid.0.into()).collect(),
@@ -305,6 +348,7 @@ impl Rules {
         if partition.is_offline {
             return Condition::Offline;
         }
+        let runs = |id| runs(id) && partition.impairment_of(id).is_none();
         let mut isr = partition.isr().filter(|id| runs(*id));
         let members = isr.clone().count();
         let Some(leader) = partition.current_leader().filter(|id| runs(*id)).or_else(|| isr.next()) else {

@@ -9,6 +9,7 @@ mod timing;
 
 use std::collections::BTreeSet;
 
+use faultline_report::report::gates::Gates;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::Census;
 use faultline_types::id::{BrokerId, Sid};
@@ -58,11 +59,11 @@ impl Check {
         Ok(Self { subject, effects })
     }
 
-    /// Simulates the same scenario.
+    /// Simulates the same scenario, under those of the `gates` that limit a stall.
     ///
     /// # Errors
     /// The simulated cluster does not form.
-    pub fn simulate(&self, scenario: &Scenario) -> Result<Timing, String> {
-        Timing::of(scenario, &self.subject, &self.effects)
+    pub fn simulate(&self, scenario: &Scenario, gates: &Gates) -> Result<Timing, String> {
+        Timing::of(scenario, &self.subject, &self.effects, gates)
     }
 }

@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
+use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_scenario::fault::{Fault, HostSelector, ProcessSelector};
 use faultline_scenario::operation::{Condition, Operation};
 use faultline_scenario::schedule::Planned;
-use faultline_scenario::{Scenario, start};
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::time::Span;
 
@@ -206,14 +206,15 @@ impl<'a> Steps<'a> {
         self.done.push(planned.clone());
     }
 
-    /// Records a wait for full ISRs. Returns whether it changes anything; it cannot end while a broker is down.
+    /// Records a wait for full ISRs. Returns whether it changes anything; it cannot end while a broker is down or
+    /// a replica is impaired.
     fn recover(&mut self) -> bool {
         let known = Layout::of(&self.today.scenario).brokers;
-        let stopped = start::of(&self.today.scenario).map(|state| &state.stopped);
-        let runs = |id: &BrokerId| known.contains_key(id) && stopped.is_none_or(|stopped| !stopped.contains(id));
-        let mut replicas =
-            self.today.census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|it| &it.replicas);
-        let is_new = !self.has_recovered && replicas.all(runs);
+        let stopped = self.today.census.stopped(&self.today.scenario);
+        let runs = |id: &BrokerId| known.contains_key(id) && !stopped.contains(id);
+        let mut partitions = self.today.census.topics.iter().flat_map(|topic| &topic.placement);
+        let is_new = !self.has_recovered
+            && partitions.all(|partition| partition.impaired.is_empty() && partition.replicas.iter().all(runs));
         self.has_recovered |= is_new;
         is_new
     }

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use faultline_report::report::answer::Status;
+use faultline_report::report::failure::stall_cause;
+use faultline_report::report::gates::Gates;
 use faultline_report::result::RunResult;
 use faultline_report::steady::extend_warm_up;
 use faultline_run::run::Run;
@@ -38,6 +40,10 @@ pub struct Timing {
     pub partitions: u32,
     /// The longest write stall; zero if none reached 1 s.
     pub write_stall_ns: Span,
+    /// Number of runs with a write stall of at least half that length.
+    pub stalled_runs: usize,
+    /// The cause of the longest.
+    pub stall_cause: Option<String>,
     /// The longest delay of a read; zero if none reached 1 s.
     pub read_stall_ns: Span,
     /// Time from the return of the last server until the ISRs are as full as they can be, under a light load. It is
@@ -51,16 +57,23 @@ pub struct Timing {
     pub copy_ns: Option<Span>,
     /// The assumed rate of that copy, in bytes per second.
     pub copy_rate: u64,
+    /// The lowest replication throttle of a stopped broker, in bytes per second.
+    pub throttle: Option<u64>,
     /// The total duration of the steps; zero without any.
     pub steps_ns: Span,
-    /// The first loss of records, violated invariant or failed step.
+    /// The first loss of records, violated invariant, missed gate or failed step.
     pub harm: Option<String>,
 }
 
 impl Timing {
     /// # Errors
     /// The simulated cluster does not form.
-    pub(super) fn of(scenario: &Scenario, subject: &Subject, effects: &[Effect]) -> Result<Self, String> {
+    pub(super) fn of(
+        scenario: &Scenario,
+        subject: &Subject,
+        effects: &[Effect],
+        gates: &Gates,
+    ) -> Result<Self, String> {
         let targets: BTreeSet<BrokerId> = effects.iter().flat_map(|effect| &effect.down.nodes).copied().collect();
         // Steps name the scenario's own topics and nodes, so they cannot run on a sample.
         let has_steps = scenario.faults.iter().any(|planned| planned.fault.operation().is_some());
@@ -71,14 +84,28 @@ impl Timing {
         let partitions = simulated.workload.partition_count();
         let mut timing =
             Self { runs: seeds.len(), partitions, copy_rate: start::copy_rate(scenario), ..Self::default() };
+        // The other gates count records, of which a sample has other numbers than the cluster.
+        let mut limits = Gates { max_read_outage: gates.max_read_outage, ..Gates::default() };
+        limits.limits.max_outage = gates.limits.max_outage;
+        let mut stalls = Vec::new();
         for seed in seeds {
             let run = Run::new(simulated.clone(), seed, &Schedule::draw(&simulated, seed));
-            timing.add(&RunResult::of_run(run.beyond_violations()).1);
+            let (_, mut result) = RunResult::of_run(run.beyond_violations());
+            result.enforce(&limits);
+            stalls.extend(result.impact.worst_stall().map(|stall| stall.duration()));
+            timing.add(&result);
         }
+        timing.stalled_runs = stalls.into_iter().filter(|stall| *stall * 2 >= timing.write_stall_ns).count();
+
         let stops = scenario.faults.iter().filter(|planned| planned.fault.operation().is_none());
         if stops.map(|planned| planned.duration).max().is_none_or(|longest| longest == FOREVER) {
             timing.rejoin_ns = None;
         } else {
+            // The recovery is measured from the end of a fault, and that of a restart is the end of its grace period.
+            if targets.iter().any(|id| scenario.cluster.kafka.broker(*id).is_some()) {
+                let start_up = scenario.broker_restart_time().1;
+                timing.rejoin_ns = timing.rejoin_ns.map(|time| if time == Span::ZERO { start_up } else { time });
+            }
             timing.add_copy(scenario, subject, &targets);
         }
         Ok(timing)
@@ -86,8 +113,9 @@ impl Timing {
 
     fn add(&mut self, result: &RunResult) {
         let (impact, metrics) = (&result.impact, result.scorecard());
-        let writes = impact.write_stalls.iter().map(|stall| stall.duration());
-        self.write_stall_ns = writes.fold(self.write_stall_ns, Span::max);
+        if let Some(stall) = impact.worst_stall().filter(|stall| stall.duration() > self.write_stall_ns) {
+            (self.write_stall_ns, self.stall_cause) = (stall.duration(), stall_cause(result));
+        }
         self.read_stall_ns = impact.read_stalls.iter().map(|stall| stall.delay).fold(self.read_stall_ns, Span::max);
         self.rejoin_ns = self.rejoin_ns.max(metrics.recovery_ns);
         self.steps_ns = impact.steps.iter().filter_map(|step| step.duration).fold(Span::ZERO, |sum, span| sum + span);
@@ -100,6 +128,8 @@ impl Timing {
 
     fn add_copy(&mut self, scenario: &Scenario, subject: &Subject, targets: &BTreeSet<BrokerId>) {
         self.write_rate = targets.iter().filter_map(|id| subject.census.write_rates.get(id)).max().copied();
+        self.throttle = targets.iter().filter_map(|id| subject.census.reading.throttles.get(id)).min().copied();
+        self.copy_rate = self.copy_rate.min(self.throttle.unwrap_or(u64::MAX));
         let write_rate = self.write_rate.unwrap_or(0);
         let stops = scenario.faults.iter().filter(|planned| planned.fault.operation().is_none());
         let downtime = stops.map(|it| stops::downtime(it, scenario)).fold(scenario.broker_restart_time().1, Span::max);

@@ -27,7 +27,7 @@ use super::{applications, causes, failure, numbers, violations};
 use crate::plan::Plan;
 use crate::rerun::allowance::LOSSES_BY_SETTINGS;
 use crate::result::{
-    ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, RunResult, failed_symptom, open_outages,
+    ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, RunResult, UNSAFE_STOP, failed_symptom, open_outages,
 };
 
 /// Most incidents in a sentence, and in the list of faults. The others are counted.
@@ -296,9 +296,10 @@ impl<'a> Summary<'a> {
             return Lead { clause, covers: of_violation, symptom: Some(Symptom::Violation) };
         }
 
-        let is_about_writes = matches!(first.kind, Kind::WriteOutage | Kind::FailedSends | Kind::BlockedSends)
-            || causes::yields_to_writes(first)
-            || first.kind == Kind::SlowWrites && result.impact.failed_sends() > 0;
+        let is_about_writes =
+            matches!(first.kind, Kind::WriteOutage | Kind::FailedSends | Kind::BlockedSends | UNSAFE_STOP)
+                || causes::yields_to_writes(first)
+                || first.kind == Kind::SlowWrites && result.impact.failed_sends() > 0;
         if is_about_writes && let Some(writes) = writes(result) {
             return writes;
         }

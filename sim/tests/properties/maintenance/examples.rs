@@ -1,0 +1,86 @@
+//! States in which the ISRs of one broker look healthy, each with the reason that the check must give.
+
+use faultline_types::id::BrokerId;
+use faultline_types::time::Span;
+
+use super::served::Served;
+use super::state::{Mode, State};
+use super::{check, outcome};
+use crate::common::assert_contains;
+
+/// Returns a busy cluster that is asked through broker 1, some seconds after its faults began.
+fn state(mode: Mode, faults: &[&str], seconds: u64, stop: &str) -> State {
+    let start = Span::from_secs(5);
+    State {
+        seed: 0,
+        mode,
+        version: "3.6.2",
+        brokers: 4,
+        min_isr: 2,
+        assignment: vec![vec![1, 2, 3], vec![2, 3, 4], vec![3, 4, 2]],
+        is_busy: true,
+        faults: faults.iter().map(|fault| (format!("{fault} for 50m"), start)).collect(),
+        read_at: start + Span::from_secs(seconds),
+        bootstrap: BrokerId(1),
+        stop: stop.to_owned(),
+    }
+}
+
+#[track_caller]
+fn assert_answer(state: &State, phrases: &[&str]) {
+    assert_contains(&outcome(state).1, phrases);
+}
+
+#[test]
+fn a_safe_answer_states_its_window() {
+    assert_answer(
+        &state(Mode::ZooKeeper, &[], 0, "stop broker2"),
+        &["SAFE  Stopping", "before this check", "syncLimit"],
+    );
+}
+
+#[test]
+fn a_broker_with_stale_metadata_is_not_believed() {
+    let mut cut_off = state(Mode::ZooKeeper, &["cut k1 k2,k3,k4"], 75, "stop broker2");
+    cut_off.assignment.push(vec![2, 1, 3]);
+    assert_answer(&cut_off, &["UNSAFE", "disagree on the leaders or ISRs of orders"]);
+}
+
+#[test]
+fn a_follower_that_fetches_nothing_does_not_count_while_it_is_still_in_the_isr() {
+    assert_answer(&state(Mode::Dedicated, &["cut k3 k2"], 10, "stop broker4"), &["UNSAFE", "it fetched nothing"]);
+}
+
+#[test]
+fn a_rolling_restart_does_not_wait_for_a_failed_directory() {
+    let failed = state(Mode::ZooKeeper, &["fail-disk k4 dir=/b"], 10, "rolling-restart");
+    assert_answer(&failed, &["UNSAFE", "Waiting does not help: a log directory is offline"]);
+}
+
+#[test]
+fn a_broker_that_has_lost_the_controllers_does_not_count_before_it_is_fenced() {
+    let detached = state(Mode::Dedicated, &["cut k4 v1,v2,v3"], 2, "stop broker2");
+    assert_answer(&detached, &["UNSAFE", "does not follow the metadata log"]);
+}
+
+#[test]
+fn a_broker_without_zookeeper_is_named_with_the_request() {
+    let detached = state(Mode::ZooKeeper, &["cut k4 v1,v2,v3"], 2, "stop broker2");
+    assert_answer(&detached, &["broker 4 at ", "DescribeConfigs, for which it reads ZooKeeper"]);
+}
+
+#[test]
+fn a_lost_majority_and_a_topic_with_the_bridges_prefix_are_read() {
+    let state = state(Mode::Dedicated, &[], 0, "stop broker1");
+    let healthy = Served::new(&state).describe(state.bootstrap).unwrap();
+
+    let mut leaderless = healthy.clone();
+    leaderless.stopped_voters = [102, 103].into();
+    assert_contains(&check(&state, &leaderless).unwrap().text(false), &["UNSAFE", "quorum without a majority"]);
+
+    let mut prefixed = healthy;
+    let mut topic = prefixed.topics["orders"].clone();
+    topic.properties.insert("min.insync.replicas".to_owned(), "3".to_owned());
+    prefixed.topics.insert("faultline-events".to_owned(), topic);
+    assert_contains(&check(&state, &prefixed).unwrap().text(false), &["UNSAFE", "faultline-events: 0"]);
+}

@@ -1,0 +1,133 @@
+//! The simulator as the oracle of the check before maintenance.
+//!
+//! Each case serves a generated cluster under random faults, in virtual time, and reads it with the real reading code
+//! through a random broker. After a SAFE, it applies the stop to a fork of the run, and compares that with a fork
+//! without the stop.
+
+mod examples;
+mod served;
+mod state;
+mod truth;
+
+use std::collections::BTreeMap;
+
+use faultline_audit::maintenance::{Report, Source};
+use faultline_cli::cluster::live::import_description;
+use faultline_observer::describe::Description;
+use faultline_scenario::yaml::phrase;
+use faultline_types::random::{Purpose, Random, named};
+use faultline_types::time::Span;
+use sweeps::property_seeds;
+
+use self::served::Served;
+use self::state::State;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Outcome {
+    /// SAFE, in a cluster without faults.
+    HealthySafe,
+    /// Any other answer in such a cluster.
+    HealthyRefused,
+    /// SAFE, and the stop did no harm.
+    Safe,
+    /// UNSAFE or CANNOT JUDGE.
+    Refused,
+    /// The cluster could not be read, or the server to stop was not in it.
+    Error,
+    /// SAFE, but the stop did harm through a fault within the window that the output states.
+    TooRecent,
+    /// SAFE, but the stop did harm through a link or disk that nothing had used since it failed.
+    Unused,
+    WrongSafe,
+}
+
+/// Reads a served cluster, and checks the state's stop.
+fn ask(state: &State, served: &mut Served) -> Result<Report, String> {
+    check(state, &served.describe(state.bootstrap)?)
+}
+
+fn check(state: &State, description: &Description) -> Result<Report, String> {
+    let mut import = import_description(description).map_err(|failure| format!("{failure:?}"))?;
+    phrase::add(&mut import.scenario, std::slice::from_ref(&state.stop)).map_err(|(_, why)| why)?;
+    Report::without_runs(&import.scenario, import.censuses.remove(0), Source::Live)
+}
+
+/// Returns the outcome of a case, with the check's answer.
+fn outcome(state: &State) -> (Outcome, String) {
+    let mut served = Served::new(state);
+    let report = ask(state, &mut served);
+    let outcome = match &report {
+        Ok(report) if report.is_safe() => after_safe(state, &served),
+        _ if state.faults.is_empty() => Outcome::HealthyRefused,
+        Ok(_) => Outcome::Refused,
+        Err(_) => Outcome::Error,
+    };
+    (outcome, report.map_or_else(|why| why, |report| report.text(false)))
+}
+
+fn after_safe(state: &State, served: &Served) -> Outcome {
+    if !truth::stop_does_harm(state, served.fork(), &[]) {
+        return if state.faults.is_empty() { Outcome::HealthySafe } else { Outcome::Safe };
+    }
+    // A fault that no reading could show excuses the answer only if the stop is harmless without it.
+    let mut excused = truth::recent_faults(state);
+    if !excused.is_empty() && !truth::stop_does_harm(state, served.fork(), &excused) {
+        return Outcome::TooRecent;
+    }
+    excused.extend(truth::unused_faults(state));
+    if truth::stop_does_harm(state, served.fork(), &excused) { Outcome::WrongSafe } else { Outcome::Unused }
+}
+
+#[test]
+fn no_safe_stop_takes_a_partition_out_of_service() {
+    let seeds = property_seeds(60, 600);
+    let mut counts: BTreeMap<Outcome, u64> = BTreeMap::new();
+    for seed in seeds.clone() {
+        let state = State::generate(seed);
+        let (outcome, answer) = outcome(&state);
+        *counts.entry(outcome).or_default() += 1;
+        if matches!(outcome, Outcome::WrongSafe | Outcome::HealthyRefused) {
+            println!("{outcome:?}: {state}\n{answer}");
+        }
+    }
+
+    println!("seeds {seeds:?}: {counts:?}");
+    let count = |outcome| counts.get(&outcome).copied().unwrap_or(0);
+    assert_eq!(count(Outcome::WrongSafe), 0);
+    assert!(count(Outcome::HealthyRefused) * 99 <= count(Outcome::HealthySafe));
+    if seeds.count() >= 60 {
+        assert!([Outcome::HealthySafe, Outcome::Safe, Outcome::Refused].map(count).iter().all(|cases| *cases > 0));
+    }
+}
+
+#[test]
+fn another_stopped_voter_or_a_smaller_isr_never_makes_a_stop_safe() {
+    let mut refusals = 0;
+    for seed in property_seeds(16, 200) {
+        let state = State { faults: Vec::new(), read_at: Span::ZERO, ..State::generate(seed) };
+        let mut description = Served::new(&state).describe(state.bootstrap).unwrap();
+        let random = &mut Random::new(seed, Purpose::Schedule, named("worse"));
+        let mut was_safe = true;
+        for _ in 0..8 {
+            let voters = Vec::from_iter(description.voters.keys().copied());
+            if !voters.is_empty() && random.chance(1, 3) {
+                description.stopped_voters.insert(*random.pick(&voters));
+            } else {
+                let partitions = &mut description.topics.get_mut("orders").unwrap().partitions;
+                let partition = partitions.get_mut(&(random.below(partitions.len() as u64) as i32)).unwrap();
+                let follower = *random.pick(&partition.replicas[1..]);
+                partition.isr.retain(|id| *id != follower);
+            }
+
+            // The stop of a server that is down changes nothing.
+            if description.stopped_voters.iter().any(|id| state.stop.ends_with(&id.to_string())) {
+                break;
+            }
+            let is_safe = check(&state, &description).unwrap().is_safe();
+            assert!(was_safe || !is_safe, "{state}: {description:?}");
+            was_safe = is_safe;
+            refusals += u64::from(!is_safe);
+        }
+    }
+    assert!(refusals > 0);
+}

@@ -1,0 +1,160 @@
+//! Generates a cluster, its faults, the moment of the check and the server to stop.
+
+use std::fmt;
+
+use faultline_scenario::Scenario;
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_scenario::yaml::phrase;
+use faultline_types::id::{BrokerId, FaultId};
+use faultline_types::random::{Purpose, Random, named};
+use faultline_types::time::Span;
+
+/// The fault that keeps an idle cluster's producer down until the stop. A busy cluster has a harmless one instead.
+pub(super) const IDLENESS: FaultId = FaultId(0);
+/// A duration that outlasts every case.
+const LASTING: &str = "50m";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mode {
+    ZooKeeper,
+    Dedicated,
+    Combined,
+}
+
+#[derive(Debug)]
+pub(super) struct State {
+    pub(super) seed: u64,
+    pub(super) mode: Mode,
+    pub(super) version: &'static str,
+    pub(super) brokers: u64,
+    pub(super) min_isr: u64,
+    /// The replicas of the only topic.
+    pub(super) assignment: Vec<Vec<u64>>,
+    pub(super) is_busy: bool,
+    /// The phrases of the faults, each with its start.
+    pub(super) faults: Vec<(String, Span)>,
+    pub(super) read_at: Span,
+    pub(super) bootstrap: BrokerId,
+    pub(super) stop: String,
+}
+
+impl State {
+    /// Generates a case. Without its faults, the cluster can spare any one server.
+    pub(super) fn generate(seed: u64) -> Self {
+        let random = &mut Random::new(seed, Purpose::Schedule, named("maintenance"));
+        let mode = *random.pick(&[Mode::ZooKeeper, Mode::ZooKeeper, Mode::Dedicated, Mode::Combined]);
+        let versions = if mode == Mode::ZooKeeper { ["3.6.2", "3.9.1", "3.9.1"] } else { ["3.6.2", "3.9.1", "4.1.1"] };
+        let (brokers, min_isr) = (random.within(3, 5), *random.pick(&[1, 2, 2, 2]));
+        let factor = random.within(min_isr + 1, min_isr + 2).min(brokers);
+        let mut assignment = Vec::new();
+        for _ in 0..random.within(1, 4) {
+            let mut replicas = Vec::from_iter(1..=brokers);
+            random.shuffle(&mut replicas);
+            assignment.push(replicas[..factor as usize].to_vec());
+        }
+
+        let mut state = Self {
+            seed,
+            mode,
+            version: versions[random.below(3) as usize],
+            brokers,
+            min_isr,
+            assignment,
+            is_busy: random.chance(2, 3),
+            faults: Vec::new(),
+            read_at: Span::from_ms(random.within(2_000, 8_000)),
+            bootstrap: BrokerId(random.within(1, brokers) as i32),
+            stop: format!("stop broker{}", random.within(1, brokers)),
+        };
+        if mode == Mode::Dedicated && random.chance(1, 5) {
+            state.stop = format!("stop {}", state.voter(random.within(1, 3)));
+        }
+        for _ in 0..*random.pick(&[0, 1, 1, 1, 2, 2, 3]) {
+            let length = if random.chance(1, 4) { format!("{}s", random.log_uniform(2, 40)) } else { LASTING.into() };
+            for fault in state.incident(random) {
+                state.faults.push((format!("{fault} for {length}"), state.read_at));
+            }
+            state.read_at += Span::from_ms(random.log_uniform(1_000, 70_000));
+        }
+        state
+    }
+
+    fn voter(&self, number: u64) -> String {
+        match self.mode {
+            Mode::ZooKeeper => format!("zk{number}"),
+            Mode::Dedicated => format!("controller10{number}"),
+            Mode::Combined => format!("broker{number}"),
+        }
+    }
+
+    /// Generates faults that begin together. Each cut is between two hosts, except that of a whole quorum.
+    fn incident(&self, random: &mut Random) -> Vec<String> {
+        let (id, number) = (random.within(1, self.brokers), random.within(1, 3));
+        let others = Vec::from_iter((1..=self.brokers).filter(|other| *other != id));
+        let (voter, next_voter) = (self.voter(number), self.voter(number % 3 + 1));
+        let verb = *random.pick(&["kill", "stop", "pause", "host-crash", "isolate"]);
+        match random.below(12) {
+            0 | 1 => vec![format!("{verb} broker{id}")],
+            2 => vec![format!("{verb} {voter}")],
+            3 => vec![format!("{verb} {voter}"), format!("{verb} {next_voter}")],
+            4 => vec![format!("cut {voter} {next_voter}")],
+            5 | 6 if self.mode != Mode::Combined => vec![format!("cut k{id} v1,v2,v3")],
+            7 | 8 => vec![format!("fail-disk k{id} dir={}", random.pick(&["/a", "/b"]))],
+            9 => others.iter().map(|other| format!("cut k{id} k{other}")).collect(),
+            _ => vec![format!("cut k{id} k{}", random.pick(&others))],
+        }
+    }
+
+    /// Returns the cluster with one producer, and without faults.
+    pub(super) fn scenario(&self) -> Scenario {
+        let Self { version, min_isr, assignment, .. } = self;
+        let each = |entry: fn(u64) -> String| Vec::from_iter((1..=self.brokers).map(entry)).join(", ");
+        let (hosts, brokers) = (each(|id| format!("k{id}: {{site: dc}}")), each(|id| format!("{id}: k{id}")));
+        let (ensemble, quorum) = match self.mode {
+            Mode::ZooKeeper => ("zookeeper: {version: 3.8.4, servers: {1: v1, 2: v2, 3: v3}},", ""),
+            Mode::Dedicated => ("", "mode: kraft, controllers: {101: v1, 102: v2, 103: v3},"),
+            Mode::Combined => ("", "mode: kraft, controllers: {1: k1, 2: k2, 3: k3},"),
+        };
+        let rate = assignment.len() * 2;
+        let text = format!(
+            "name: served
+topology: {{sites: [dc], hosts: {{{hosts}, v1: {{site: dc}}, v2: {{site: dc}}, v3: {{site: dc}}, app: {{site: dc}}}}}}
+cluster: {{{ensemble} kafka: {{{quorum} version: {version}, brokers: {{{brokers}}},
+  options: {{min.insync.replicas: {min_isr}, default.replication.factor: 3, log.dirs: '/a,/b'}}}}}}
+workload: {{topics: [{{name: orders, assignment: {assignment:?}}}], records_per_second: {rate}, consumers: [],
+  producers: [{{host: app, options: {{request.timeout.ms: 5000, metadata.max.age.ms: 2000}}}}]}}"
+        );
+        Scenario::parse("served.yaml", &text).unwrap()
+    }
+
+    /// Returns [`IDLENESS`], followed by the faults.
+    pub(super) fn schedule(&self, cluster: &Scenario) -> Schedule {
+        let first = if self.is_busy { "clock-drift app 1ppm" } else { "kill producer-dc-1" };
+        let mut phrases = vec![format!("{first} at 0s for {LASTING}")];
+        phrases.extend(self.faults.iter().map(|(fault, at)| format!("{fault} at {}ms", at.as_ms())));
+        draw(cluster, &phrases)
+    }
+
+    /// Returns the stop as a fault.
+    pub(super) fn stop(&self, cluster: &Scenario) -> Vec<Timed> {
+        draw(cluster, &[format!("{} for {LASTING}", self.stop)]).faults
+    }
+}
+
+fn draw(cluster: &Scenario, phrases: &[String]) -> Schedule {
+    let mut scenario = Scenario { applications: None, ..cluster.clone() };
+    phrase::add(&mut scenario, phrases).unwrap();
+    Schedule::draw(&scenario, 0)
+}
+
+impl fmt::Display for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { seed, mode, version, min_isr, assignment, read_at, bootstrap, stop, .. } = self;
+        let load = if self.is_busy { "busy" } else { "idle" };
+        write!(f, "seed {seed}: {mode:?} {version}, {load}, {assignment:?}, min ISR {min_isr}; ")?;
+        for (fault, at) in &self.faults {
+            write!(f, "{fault} at {at}; ")?;
+        }
+        write!(f, "`{stop}` through broker {bootstrap} at {read_at}")
+    }
+}
