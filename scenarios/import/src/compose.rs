@@ -39,6 +39,22 @@ pub(super) fn read(
     read_file: Beside<'_>,
     findings: &mut Findings,
 ) -> (Vec<Source>, Vec<Source>, Vec<Replicator>, Lines) {
+    let Services { mut containers, aliases, replicators, lines } = read_services(files, read_file, findings);
+    assign_property_files(&mut containers, own, findings);
+    let (brokers, servers) = sources(&containers, &aliases, findings);
+    (brokers, servers, replicators, lines)
+}
+
+/// The services that a project runs.
+pub(super) struct Services {
+    pub(super) containers: Vec<Container>,
+    /// The service that each further host name stands for.
+    aliases: BTreeMap<String, String>,
+    pub(super) replicators: Vec<Replicator>,
+    pub(super) lines: Lines,
+}
+
+pub(super) fn read_services(files: &[File<'_>], read_file: Beside<'_>, findings: &mut Findings) -> Services {
     let project = Project::load(files, read_file, findings);
     let mut variables: Variables = [("PWD".to_owned(), ".".to_owned())].into();
     variables.extend(read_file(".env").iter().flat_map(|text| variables::read(text)));
@@ -71,13 +87,11 @@ pub(super) fn read(
     if containers.iter().any(|(container, is_optional)| !is_optional && container.is_broker()) {
         containers.retain(|(_, is_optional)| !is_optional);
     }
-    let mut containers: Vec<Container> = containers.into_iter().map(|(container, _)| container).collect();
+    let containers: Vec<Container> = containers.into_iter().map(|(container, _)| container).collect();
     for replicator in &mut replicators {
         replicator.rename(&aliases);
     }
-    assign_property_files(&mut containers, own, findings);
-    let (brokers, servers) = sources(&containers, &aliases, findings);
-    (brokers, servers, replicators, project.lines)
+    Services { containers, aliases, replicators, lines: project.lines }
 }
 
 /// Returns the value of `field` from the first layer that sets it.

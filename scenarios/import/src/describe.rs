@@ -9,7 +9,7 @@ use super::separate::{self, Group};
 use super::several::File;
 use super::{
     Beside, Findings, Place, compose, confluent, container, helm, helm_release, helm_values, kubernetes, node_pools,
-    placeholders, resources, strimzi,
+    placeholders, pods, resources, strimzi,
 };
 
 /// Prefix of a value encrypted by sops.
@@ -97,7 +97,7 @@ pub(super) fn read(
     documents.extend(missing);
     let fields = &Fields::default();
     let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
-    let read = if has(strimzi::is_kafka) {
+    let mut read = if has(strimzi::is_kafka) {
         let groups = strimzi::read(&documents, fields, findings);
         Read { groups, replicators: strimzi::replicators(&documents, fields), ..Read::default() }
     } else if has(strimzi::is_replicator) {
@@ -121,6 +121,9 @@ pub(super) fn read(
     } else if has(compose::is_compose) {
         let (brokers, ensemble, replicators, lines) = compose::read(files, own, read_file, findings);
         let groups = separate::clusters(brokers, ensemble, !replicators.is_empty() || are_several, findings);
+        for group in &groups {
+            crate::compose_hosts::report_missing(group, findings);
+        }
         Read { groups, replicators, lines }
     } else if has(kubernetes::is_workload) {
         let (brokers, ensemble) = kubernetes::read(&documents, own, read_file, findings);
@@ -129,6 +132,7 @@ pub(super) fn read(
         findings.error(Place { file: first, line: 1 }, EXPECTED);
         Read::default()
     };
+    pods::place(&documents, &mut read.groups, findings);
     resources::report(&documents, fields, findings);
     read
 }
@@ -184,7 +188,7 @@ fn missing_parts<'a>(
 
 /// Returns the items of a `List` as printed by `kubectl get -o yaml`, or else the document itself.
 pub(super) fn objects(document: Node) -> Vec<Node> {
-    match document.get("items").filter(|_| matches!(document.text("kind"), Some("List" | "KafkaTopicList"))) {
+    match document.get("items").filter(|_| document.text("kind").is_some_and(|kind| kind.ends_with("List"))) {
         Some(items) => items.items().to_vec(),
         None => vec![document],
     }

@@ -53,10 +53,16 @@ pub fn is_yaml(file: &str) -> bool {
     [".yaml", ".yml", ".YAML", ".YML", PIPED_YAML].iter().any(|end| file.ends_with(end))
 }
 
+/// Whether a text is, or starts, the JSON of Kubernetes objects or of `terraform show`.
+pub(crate) fn is_rendered_json(text: &str) -> bool {
+    let has_keys = || text.contains("\"apiVersion\"") && text.contains("\"kind\"") && text.contains("\"metadata\"");
+    text.trim_start().starts_with('{') && has_keys() || crate::terraform_show::is_its(text)
+}
+
 /// Whether a script only sets up brokers and injects no faults, so that it describes a cluster, not an experiment.
 pub fn is_setup(file: &str, script: &str) -> bool {
     match kind(file, script) {
-        _ if is_terraform(file) => true,
+        _ if is_terraform(file) || crate::terraform_show::is_its(script) => true,
         // A listing may start with the command that printed it.
         Some(Kind::Topics) => true,
         Some(Kind::Description) => scripts::only_starts(script),
@@ -88,7 +94,7 @@ pub fn kind(file: &str, text: &str) -> Option<Kind> {
 
 /// Like `kind`, but without interpreting scripts.
 pub(crate) fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
-    if is_terraform(file) {
+    if is_terraform(file) || is_rendered_json(text) {
         return Some(Kind::Description);
     }
     if file.ends_with("ansible.cfg") || is_application(text) {

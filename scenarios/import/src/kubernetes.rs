@@ -40,7 +40,9 @@ pub(super) fn read(
     findings: &mut Findings,
 ) -> (Vec<Source>, Vec<Source>) {
     let mut maps = ConfigMaps::new(documents, read_file);
-    let workloads = || documents.iter().filter(|document| is_workload(&document.node));
+    let owners = crate::pods::owners(documents);
+    let workloads =
+        || documents.iter().filter(|it| is_workload(&it.node) && !crate::pods::is_replica(&it.node, &owners));
     workloads().for_each(|document| maps.look_for(pod_of(&document.node), document.file, read_file, findings));
     let mut containers = Vec::new();
     let mut pods = Vec::new();

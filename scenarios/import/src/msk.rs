@@ -31,7 +31,7 @@ const FIRST_CONTROLLER: usize = 10_001;
 /// Maximum number of instances of clusters and of their modules, which also ends a cycle of modules.
 const MAX_INSTANCES: usize = 50;
 /// Advice for a cluster that only Terraform itself can evaluate.
-const READ_LIVE: &str = "read the running cluster with `sim import --bootstrap-server HOST:PORT`";
+const READ_LIVE: &str = "pass the output of `terraform show -json`, or read the running cluster with `sim import --bootstrap-server HOST:PORT`";
 
 /// Returns the clusters in the `named` files and their local modules. The other files of their directory only provide
 /// values.

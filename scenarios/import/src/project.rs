@@ -90,7 +90,7 @@ impl Project {
         for (key, service) in projects.filter_map(|part| super::compose::services(&part.node)).flat_map(Node::entries) {
             if (service.get("image").is_some() || service.get("build").is_some()) && !seen.insert(&key.name) {
                 let problem = format!("another project also has a service `{}`, and only one is imported", key.name);
-                let remedy = "Give each host's services their own names, or read the cluster with --bootstrap-server.";
+                let remedy = "Pass only projects with one quorum and distinct node ids, or read the cluster with --bootstrap-server.";
                 if ["kafka", "broker", "zoo", "zk", "controller"].iter().any(|word| key.name.contains(word)) {
                     let place = Place { file: self.name(), line: key.at.line };
                     findings.unread(place, Hidden::Facts(&Fact::ALL, remedy), problem);

@@ -9,7 +9,7 @@ use super::{Findings, Place, topics};
 use crate::topics::CONSTRAINTS;
 
 /// Domains of the operators' API groups, labels and annotations.
-const OPERATORS: [&str; 3] = ["strimzi.io", "platform.confluent.io", "eventstreams.ibm.com"];
+pub(super) const OPERATORS: [&str; 3] = ["strimzi.io", "platform.confluent.io", "eventstreams.ibm.com"];
 /// Topic properties that affect durability.
 const DURABILITY_PROPERTIES: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];
 

@@ -199,7 +199,7 @@ fn is_machine(server: &Source, host: &str) -> bool {
 }
 
 /// Returns the ensemble's hosts as one of its servers lists them.
-fn listed(server: &Source) -> impl Iterator<Item = String> {
+pub(super) fn listed(server: &Source) -> impl Iterator<Item = String> {
     let lines = server.properties.iter().filter(|property| property.key.starts_with("server."));
     lines.map(|property| normal(split_host(property.value.trim()).0)).filter(|host| !host.is_empty() && !is_local(host))
 }

@@ -178,10 +178,9 @@ fn read(
         let groups =
             if has_none { Vec::new() } else { separate::clusters(brokers, ensemble, are_several, &mut findings) };
         Read { groups, ..Read::default() }
-    } else if files.descriptions.iter().any(|(file, _)| terraform::is_terraform(file)) {
+    } else if files.descriptions.iter().any(is_of_terraform) {
         let all = [files.descriptions, files.brokers, files.ensembles, files.deployments].concat();
-        let (own, others): (Vec<File<'_>>, Vec<_>) =
-            all.into_iter().partition(|(file, _)| terraform::is_terraform(file));
+        let (own, others): (Vec<File<'_>>, Vec<_>) = all.into_iter().partition(is_of_terraform);
         let groups = msk::read(&own, read_file, answers, &mut findings);
         let is_read = |file: &str| {
             let mut nodes = groups.iter().flat_map(|group| &group.brokers);
@@ -191,6 +190,11 @@ fn read(
             findings.not_imported(Place { file, line: 1 }, "this file: the cluster comes from the Terraform files");
         }
         Read { groups, ..Read::default() }
+    } else if files.brokers.is_empty()
+        && files.ensembles.is_empty()
+        && let Some(group) = crate::compose_hosts::read(files.descriptions, read_file, &mut findings)
+    {
+        Read { groups: vec![group], ..Read::default() }
     } else {
         let own = [files.brokers, files.ensembles].concat();
         // A small override file cannot be recognised as Helm values on its own.
@@ -228,9 +232,13 @@ fn read(
     imported
 }
 
+fn is_of_terraform((file, text): &File<'_>) -> bool {
+    terraform::is_terraform(file) || crate::terraform_show::is_its(text)
+}
+
 /// Returns the text without a Markdown code fence or, for a script, the description of what it starts.
 fn as_description<'a>(file: &str, text: &'a str, findings: &mut Findings) -> Cow<'a, str> {
-    if terraform::is_terraform(file) {
+    if terraform::is_terraform(file) || crate::detect::is_rendered_json(text) {
         return Cow::Borrowed(text);
     }
     let started = if is_yaml(file) { None } else { scripts::as_description(text) };

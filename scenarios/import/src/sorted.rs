@@ -10,7 +10,7 @@ use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::yaml::node;
 
 use crate::accounting::{self, Text};
-use crate::detect::PIPED_YAML;
+use crate::detect::{PIPED_YAML, is_rendered_json};
 use crate::search::{Selection, normal};
 use crate::storage::{HEAD, Storage, concatenate, selected, variable_files};
 use crate::{Answers, Files, Import, Imported, Kind, Remark, clients, describe};
@@ -66,7 +66,15 @@ impl Sorted {
     /// # Errors
     /// A file cannot be read, or a directory holds no deployment or several.
     pub fn read(storage: &dyn Storage, named: &[PathBuf]) -> Result<Self, String> {
-        Self::of(storage, Selection::of(storage, named)?)
+        Self::read_except(storage, named, &[])
+    }
+
+    /// Like [`Self::read`], and leaves files, directories and lines (`FILE:LINE`) out of the search.
+    ///
+    /// # Errors
+    /// See [`Self::read`].
+    pub fn read_except(storage: &dyn Storage, named: &[PathBuf], excluded: &[PathBuf]) -> Result<Self, String> {
+        Self::of(storage, Selection::of(storage, named, excluded)?)
     }
 
     fn of(storage: &dyn Storage, mut selection: Selection) -> Result<Self, String> {
@@ -106,7 +114,9 @@ impl Sorted {
 
     /// Returns the path and text of the files that were imported as they are, which a recommendation may edit.
     pub fn editable(&self) -> Vec<(String, String)> {
-        let is_file = |(name, _): &&(String, String)| !name.starts_with("helm ") && !name.contains("kustomize ");
+        let is_file = |(name, text): &&(String, String)| {
+            !is_rendered_json(text) && !name.starts_with("helm ") && !name.contains("kustomize ")
+        };
         let mut files: Vec<(String, String)> = self.imported().filter(is_file).cloned().collect();
         files.sort_by_key(|(name, _)| self.selection.paths.iter().position(|path| path == Path::new(name)));
         files
@@ -139,7 +149,7 @@ impl Sorted {
             self.variables.get_or_insert_default().extend([&text, "\n"]);
             return Ok(());
         }
-        if crate::is_reassignment(&text) {
+        if !is_rendered_json(&text) && crate::is_reassignment(&text) {
             let what = "this is a reassignment plan; name one plan before all options, as in `sim audit plan.json --cluster FILES`";
             return Err(format!("{name}: {what}"));
         }
@@ -301,20 +311,26 @@ impl Sorted {
 
     /// Adds the results of the search, and compares the import with the statements of all files.
     fn account(&self, import: &mut Import, referred: &BTreeMap<String, String>) {
-        let Selection { others, unread, guesses, remarks, .. } = &self.selection;
+        let Selection { others, doubtful, excluded, unread, guesses, remarks, .. } = &self.selection;
         import.remarks.extend(remarks.iter().cloned().chain(guesses.iter().map(|guess| Remark::of_guess(guess))));
         import.remarks.extend(unread.iter().map(Remark::unread));
         guesses.iter().for_each(|guess| import.censuses[0].guess(guess.clone()));
         unread.iter().for_each(|unread| import.censuses[0].add_unread(unread.clone()));
 
         // Listings have a row for each topic, and nothing that their importer skips.
-        let is_scanned = |file: &&(String, String)| !self.topics.contains(file) || crate::is_yaml(&file.0);
+        let is_scanned = |file: &&(String, String)| crate::is_yaml(&file.0) || !self.topics.contains(file);
         let read = self.imported().filter(is_scanned).map(|(file, text)| (file, text)).chain(referred);
-        let mut texts = Vec::from_iter(read.map(|(file, text)| Text { file, text, is_read: true }));
-        texts.extend(self.others.iter().chain(others).map(|(file, text)| Text { file, text, is_read: false }));
-        let mut seen = BTreeSet::new();
+        let mut texts = Vec::from_iter(read.map(|(file, text)| Text { file, text, is_read: true, is_doubtful: false }));
+        texts.extend(self.others.iter().chain(others).map(|(file, text)| Text {
+            file,
+            text,
+            is_read: false,
+            is_doubtful: doubtful.contains(file),
+        }));
+        let listings = self.topics.iter().filter(|file| !is_scanned(file));
+        let mut seen = BTreeSet::from_iter(listings.map(|(file, _)| normal(Path::new(file))));
         texts.retain(|text| seen.insert(normal(Path::new(text.file))));
-        accounting::apply(import, &texts);
+        accounting::apply(import, &texts, excluded);
 
         let is_unused = |text: &&Text<'_>| {
             !text.is_read && !self.others.iter().chain(&self.variants).any(|(name, _)| name == text.file)

@@ -9,6 +9,8 @@ use crate::source::has_placeholder;
 
 /// Number of lines around a statement in which a number of partitions marks it as a topic's.
 const TOPIC_CONTEXT: usize = 6;
+/// Number of lines before a statement in which the `kind` of its resource is looked for.
+const RESOURCE_CONTEXT: usize = 60;
 /// Longest line that is scanned, in bytes. Longer ones are data, such as dashboards and certificates.
 const MAX_LINE: usize = 4_000;
 
@@ -130,12 +132,15 @@ pub(crate) struct Statement {
 
 /// Returns the statements of a text.
 pub(crate) fn scan(text: &str) -> Vec<Statement> {
+    if crate::terraform_show::is_its(text) {
+        return crate::terraform_show::statements(text);
+    }
     let lines: Vec<&str> = text.lines().collect();
     let mut all: Vec<Statement> = Vec::new();
     for (index, written) in lines.iter().enumerate().filter(|(_, line)| is_candidate(line)) {
         let line = written.replace('\\', "");
         let context = &lines[index.saturating_sub(TOPIC_CONTEXT)..lines.len().min(index + TOPIC_CONTEXT + 1)];
-        let is_of_topic = || context.iter().any(|line| describes_topic(line));
+        let is_of_topic = || context.iter().any(|line| describes_topic(line)) || ends_in_topic(&lines[..index]);
         if is_reassignment(&line, context) {
             all.push(Statement { line: index + 1, setting: Setting::Assignment, value: None, is_assignment: false });
             continue;
@@ -156,6 +161,7 @@ pub(crate) fn scan(text: &str) -> Vec<Statement> {
                 setting.literal(word.split(|c: char| !c.is_alphanumeric() && c != '-').next().unwrap_or(word));
             if literal.is_none()
                 && !has_placeholder(value)
+                && !(matches!(setting, Setting::TopicFactor | Setting::TopicMinIsr) && is_expression(value))
                 && !matches!(setting, Setting::Constraints | Setting::Assignment)
             {
                 continue;
@@ -239,7 +245,7 @@ fn is_candidate(line: &str) -> bool {
     let line = line.to_ascii_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| line.contains(word));
     has(&["replica", "isr", "unclean", "acks", "placement"])
-        && !has(&["regexp", "grep ", "description", "search_string"])
+        && (has(&["--create"]) || !has(&["regexp", "grep ", "description", "search_string", "usage:"]))
 }
 
 /// Returns whether a line lists a partition's replicas, as the input of `kafka-reassign-partitions` does.
@@ -248,12 +254,29 @@ fn is_reassignment(line: &str, context: &[&str]) -> bool {
     list.is_some_and(|list| list.starts_with('[')) && context.iter().any(|line| line.contains("\"partition\""))
 }
 
+/// Returns whether the last resource that starts in these lines is a topic.
+fn ends_in_topic(lines: &[&str]) -> bool {
+    let mut before = lines.iter().rev().take(RESOURCE_CONTEXT);
+    let start = before.find(|line| ["kind:", "---", "resource \"", "}"].iter().any(|mark| line.starts_with(mark)));
+    start.is_some_and(|line| line.contains("KafkaTopic") || line.contains("kafka_topic\""))
+}
+
+/// Returns whether a value is computed, as `$1`, `var.copies`, `min(3, n)` and the YAML alias `*copies` are.
+fn is_expression(value: &str) -> bool {
+    let rest = value.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == '_');
+    // `optional(number)` declares a type in Terraform.
+    value.starts_with(['$', '`', '*', '('])
+        || rest.len() < value.len() && rest.starts_with(['.', '(', '[']) && !value.starts_with("optional(")
+}
+
 fn describes_topic(line: &str) -> bool {
     let line = line.trim_start_matches([' ', '\t', '-', '"', '{']).to_ascii_lowercase();
     let sizes = ["partitions", "partitioncount", "partition_count", "numpartitions:", "kind: kafkatopic"];
     let is_size = sizes.iter().any(|start| line.starts_with(start)) && !line.starts_with("numpartitions");
     is_size
-        || ["--partitions", "--topic", "--entity-type topics", " partitions:"].iter().any(|flag| line.contains(flag))
+        || ["--partitions", "--topic", "--entity-type topics", " partitions:", "partitioncount:"]
+            .iter()
+            .any(|flag| line.contains(flag))
 }
 
 /// Iterates over the words of a line that could be names, with their offsets.

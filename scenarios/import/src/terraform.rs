@@ -10,7 +10,7 @@ use hcl_edit::visit::{Visit, visit_expr};
 use hcl_edit::{Decorated, Span};
 
 use super::project::{normal, sibling_path};
-use super::{Beside, Findings, Place};
+use super::{Beside, Findings, Place, terraform_show};
 
 /// Maximum file size in bytes.
 const MAX_FILE: usize = 2 << 20;
@@ -38,6 +38,10 @@ pub(super) struct File {
 impl File {
     /// Parses a file, or reports why that fails.
     pub(super) fn parse(name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
+        if terraform_show::is_its(text) {
+            let terraform_show::Code { text, lines } = terraform_show::code(name, text, findings)?;
+            return Some(Self { lines, ..Self::parse(name, &text, findings)? });
+        }
         if text.len() > MAX_FILE {
             let message = format!("the file has {} bytes; the limit for a Terraform file is {MAX_FILE}", text.len());
             findings.error(Place { file: name, line: 1 }, message);

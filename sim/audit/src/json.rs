@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use faultline_campaigns::audit::Matrix;
 use faultline_campaigns::audit::analysis::{Affected, Finding};
 use faultline_campaigns::audit::classes::{Class, Loss};
+use faultline_campaigns::unread::remedies;
 use faultline_scenario::advice::Risk;
-use faultline_scenario::census::{Fact, Unread};
+use faultline_scenario::census::Fact;
 use faultline_types::options::OptionValue as _;
 use serde_json::{Value, json};
 
@@ -40,7 +41,7 @@ pub fn lines(report: &Report) -> Vec<Value> {
 pub(super) fn unread(cluster: &Cluster) -> impl Iterator<Item = Value> {
     cluster.unread.iter().map(|unread| {
         let facts = Vec::from_iter(Fact::ALL.into_iter().filter(|fact| unread.affects(*fact)).map(Fact::word));
-        json!({"place": unread.place, "problem": unread.problem, "remedy": Unread::remedies(std::slice::from_ref(unread)).concat(), "facts": facts})
+        json!({"place": unread.place, "problem": unread.problem, "remedy": remedies(std::slice::from_ref(unread)).concat(), "facts": facts})
     })
 }
 

@@ -56,6 +56,8 @@ pub struct Request {
     pub seeds: (u64, u64),
     /// Whether only the failures that the goal covers are simulated.
     pub is_goal_only: bool,
+    /// Whether the goal covers the loss of any host, with all its servers.
+    pub covers_hosts: bool,
     /// Changes to the workload.
     pub changes: WorkloadChanges,
     /// The real load, if replication must keep up with it.

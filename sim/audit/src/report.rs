@@ -7,6 +7,7 @@ use faultline_campaigns::audit::sample::Sample;
 use faultline_campaigns::audit::search::{Fixed, Search, meets_goal};
 use faultline_campaigns::audit::subject::Subject;
 use faultline_campaigns::audit::{Goal, Matrix, Outcome};
+use faultline_campaigns::unread::remedies;
 use faultline_report::page::Command;
 use faultline_report::report::answer::Status;
 use faultline_report::report::gates::Gates;
@@ -143,10 +144,7 @@ impl Cluster {
     pub(super) fn unread_rows(&self, has_headline: bool) -> Rows {
         let shown = self.unread.iter().take(MAX_UNREAD).skip(has_headline.into());
         let lines = shown.map(|unread| self.labelled(&format!("{unread}."))).collect();
-        vec![
-            ("Unread", lines),
-            ("To settle", Vec::from_iter(Unread::remedies(&self.unread).into_iter().take(MAX_UNREAD))),
-        ]
+        vec![("Unread", lines), ("To settle", Vec::from_iter(remedies(&self.unread).into_iter().take(MAX_UNREAD)))]
     }
 
     /// Prefixes a text with the cluster's name, if there are several.

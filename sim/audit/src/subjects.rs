@@ -72,14 +72,25 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
         }
         subject.relies_on_mirror = relies_on_mirror;
         subject.is_goal_only = request.is_goal_only;
+        subject.covers_hosts = request.covers_hosts;
         let mut before_steps = None;
         if let Some(after) = subject.after_steps(scenario).map_err(|why| refuse(&why))? {
             before_steps = Some(Analysis::of(&subject, &goal).misses().map(|finding| finding.effect.clone()).collect());
-            subject = Subject { is_goal_only: request.is_goal_only, ..after };
+            subject = Subject { is_goal_only: request.is_goal_only, covers_hosts: request.covers_hosts, ..after };
         }
         Ok(Analysed { analysis: Analysis::of(&subject, &goal), subject, before_steps })
     };
-    let (Analysed { subject, before_steps, analysis }, unread) = unread::resolve(&scenario, census, &goal, &analyse)?;
+    let (Analysed { mut subject, before_steps, analysis }, unread) =
+        unread::resolve(&scenario, census, &goal, &analyse)?;
+    // A project's campaign tests whole hosts with this goal, so the audit says where the two would differ.
+    if goal.survive == [Kind::BrokerKilled]
+        && !request.covers_hosts
+        && unread.is_empty()
+        && analysis.misses().next().is_none()
+        && let Some(miss) = Analysis::of(&Subject { covers_hosts: true, ..subject.clone() }, &goal).misses().next()
+    {
+        subject.census.guess(format!("No whole host fails: {}; check that with --survive host-lost.", miss.effect));
+    }
     let sample = Sample::of(&subject, &analysis);
     read_back(&sample.scenario, &context)?;
     Ok(Cluster {

@@ -225,7 +225,10 @@ impl Report {
 
     fn goal(&self) -> String {
         let Goal { survive, max_outage, max_lost } = &self.goal;
-        let kinds: Vec<&str> = survive.iter().map(|kind| noun(*kind)).collect();
+        let covers_hosts = self.clusters.iter().any(|cluster| cluster.subject.covers_hosts);
+        let name =
+            |kind: &Kind| if covers_hosts && *kind == Kind::BrokerKilled { "any host lost" } else { noun(*kind) };
+        let kinds: Vec<&str> = survive.iter().map(name).collect();
         let lost = if *max_lost == 0 {
             "no acknowledged record".to_owned()
         } else {

@@ -7,6 +7,7 @@ use faultline_campaigns::audit::Goal;
 use faultline_campaigns::audit::analysis::{Analysis, Finding, Problem};
 use faultline_campaigns::audit::failure::Kind;
 use faultline_campaigns::audit::subject::Subject;
+use faultline_campaigns::unread::extreme;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::{self, Census, Fact, Unread};
 use faultline_types::kafka::dynamic_config::Properties;
@@ -112,18 +113,6 @@ pub(super) fn resolve(
 
 /// Most unread parts that get an analysis of their own.
 const MAX_TESTED: usize = 20;
-
-/// Returns the value of each setting with the highest rank, or with the lowest if `sign` is negative.
-fn extreme<'a>(all: impl Iterator<Item = &'a Properties>, sign: i64) -> Properties {
-    let mut chosen = Properties::new();
-    for (key, value) in all.flatten() {
-        let rank = |value: &str| Fact::of_setting(key).map_or(0, |fact| sign * fact.rank(value));
-        if chosen.get(key).is_none_or(|known| rank(value) > rank(known)) {
-            chosen.insert(key.clone(), value.clone());
-        }
-    }
-    chosen
-}
 
 /// Returns whether a finding holds whatever the facts are that `unbounded` hides.
 fn is_certain(finding: &Finding, analysis: &Analysis, unbounded: &[Unread]) -> bool {

@@ -6,3 +6,4 @@ pub mod check;
 pub mod compare;
 pub mod fuzz;
 pub mod same_cause;
+pub mod unread;

@@ -4,6 +4,7 @@
 //! experiment. The others flatten [`SetArgs`].
 
 use clap::Args;
+use faultline_campaigns::unread;
 use faultline_import::{Import, Remark};
 use faultline_scenario::Scenario;
 use faultline_scenario::census::{self, Census};
@@ -99,6 +100,39 @@ fn with_settings(
             None => Failure::Input(format!("{flag} {why}")),
         }
     })
+}
+
+/// Gives unread places their values, and returns warnings.
+///
+/// # Errors
+/// A key or value is invalid for this scenario.
+fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) -> Result<Vec<String>, Failure> {
+    let refuse = |pair: &Pair, why: String| match project::place_of_setting(pair) {
+        Some(place) => Failure::Input(format!("{place}: set: {why}")),
+        None => Failure::Input(format!("--set {why}")),
+    };
+    for pair in fills {
+        unread::check_fill(pair).map_err(|why| refuse(pair, why))?;
+    }
+    unread::fill(scenario, censuses, fills).map_err(|why| {
+        let culprit = fills.iter().find(|(_, value)| why.contains(&format!("={value}")));
+        refuse(culprit.unwrap_or(&fills[0]), why)
+    })
+}
+
+/// Makes each override that hides a worse value the first assumption of the verdict.
+fn report_hidden(Subject { scenario, censuses, remarks }: Subject<'_>, overrides: &[Pair]) {
+    for (id, census) in scenario.cluster_ids().zip(censuses) {
+        let cluster = scenario.seen_from(id);
+        for (index, pair) in overrides.iter().enumerate() {
+            let is_replaced = overrides[index + 1..].iter().any(|(key, _)| *key == pair.0);
+            if let Some(sentence) = unread::hidden(&cluster, census, pair).filter(|_| !is_replaced) {
+                let sentence = faultline_import::escape_controls(&sentence).into_owned();
+                remarks.insert(0, format!("warning: {sentence}"));
+                census.guesses.insert(0, sentence);
+            }
+        }
+    }
 }
 
 /// Describes the effect of overrides in one line, including the values that changed as a consequence.
@@ -228,7 +262,9 @@ impl ClusterArgs {
         wording: &Wording<'_>,
     ) -> Result<(), Failure> {
         let mut pairs: Vec<Pair> = flags.iter().map(|(_, pair)| pair.clone()).collect();
-        for (key, value) in &self.onto.set {
+        let (fills, overrides): (Vec<Pair>, Vec<Pair>) =
+            self.onto.set.iter().cloned().partition(|(key, _)| key.contains('@'));
+        for (key, value) in &overrides {
             // An experiment may have a variable with the name of a setting, such as `rate` or `retries`. The variable
             // takes precedence.
             match (is_experiment, scenario.is_setting(key)) {
@@ -240,7 +276,7 @@ impl ClusterArgs {
                 _ => pairs.push((key.clone(), value.clone())),
             }
         }
-        if pairs.is_empty() {
+        if pairs.is_empty() && fills.is_empty() {
             return Ok(());
         }
         let fixed: Vec<Pair> = pairs.iter().filter(|pair| !wording.varied.contains(pair)).cloned().collect();
@@ -252,8 +288,17 @@ impl ClusterArgs {
             _ => "--set".to_owned(),
         };
         let original = censuses.to_vec();
+        if !fills.is_empty() {
+            remarks.extend(fill(scenario, censuses, &fills)?.iter().map(|warning| format!("warning: {warning}")));
+        }
+        if self.has_files() {
+            report_hidden(Subject { scenario, censuses, remarks }, &fixed);
+        }
         *scenario = with_settings(scenario, censuses, &flag, &pairs)?;
         for (was, is) in original.iter().zip(&*censuses) {
+            for settled in was.unread.iter().filter(|old| !is.unread.iter().any(|open| open.place == old.place)) {
+                remarks.retain(|remark| !remark.ends_with(&settled.to_string()));
+            }
             for settled in was.guesses.iter().filter(|guess| !is.guesses.contains(guess)) {
                 let assumption = Remark::of_guess(settled).to_string();
                 remarks.retain(|remark| *remark != assumption);

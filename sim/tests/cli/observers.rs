@@ -181,13 +181,11 @@ fn a_rollback_restores_the_constraints_and_every_replica_and_observer() {
 }
 
 #[test]
-fn only_confluent_server_is_advised_to_use_observers() {
-    for (image, has_observers) in [("cp-server", true), ("cp-kafka", false)] {
-        let dir = test_dir();
-        write_cluster(dir.path(), image, "min.insync.replicas=2", "Replicas: 1,2,4 Isr: 1,2,4");
-        let changes = of_type(&audit(dir.path(), 1), "recommendation")["changes"].to_string();
-        assert_eq!(changes.contains("observers"), has_observers, "{image}: {changes}");
-    }
+fn more_replicas_are_advised_before_observers() {
+    let dir = test_dir();
+    write_cluster(dir.path(), "cp-server", "min.insync.replicas=2", "Replicas: 1,2,4 Isr: 1,2,4");
+    let changes = of_type(&audit(dir.path(), 1), "recommendation")["changes"].to_string();
+    assert!(changes.contains("replication.factor") && !changes.contains("observers"), "{changes}");
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod ineffective;
 mod mutations;
 mod projects;
 mod reassignment;
+mod repositories;
 mod samples;
 mod saved;
 mod sites;

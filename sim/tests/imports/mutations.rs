@@ -34,7 +34,7 @@ const ANYWHERE: [&[Edit]; 6] = [
 const HARMLESS: [Edit; 3] = [
     ("logo.png", "", "\0\u{1}"),
     ("shop/application.yml", "", "spring:\n  kafka:\n    bootstrap-servers: ${SERVERS}\n    producer: {linger: 5}\n"),
-    ("shop/src/test/application.properties", "", "spring.kafka.producer.acks=1\n"),
+    ("shop/src/test/application.properties", "", "spring.kafka.producer.acks=all\n"),
 ];
 
 fn edited(files: &Files, edits: &[Edit], (key, value): (&str, &str)) -> Files {
@@ -56,8 +56,9 @@ fn goal_for(edits: &[Edit]) -> &'static str {
     if is_setting && !sweeps::enabled() { ONE_KILL } else { SITE_LOST }
 }
 
+/// Returns the report.
 #[track_caller]
-fn assert_verdict(files: &Files, goal: &str, is_met: bool, context: &dyn std::fmt::Debug) {
+fn assert_verdict(files: &Files, goal: &str, is_met: bool, context: &dyn std::fmt::Debug) -> String {
     let directory = test_dir();
     for (name, text) in files {
         write(directory.path(), name, text);
@@ -71,6 +72,7 @@ fn assert_verdict(files: &Files, goal: &str, is_met: bool, context: &dyn std::fm
         _ => !is_met && text.contains("deployments; choose one"),
     };
     assert!(is_right, "{context:?}\n{text}");
+    text
 }
 
 /// Checks a sound deployment unchanged, with `harmless` unknowns, and with each of the `harmful` edits.
@@ -309,4 +311,101 @@ resource "aws_msk_cluster" "events" {
             &[("main.tf", "", "resource \"kafka_topic\" \"a\" {\n  partitions = 1\n  replication_factor = 2\n}\n")],
         ],
     );
+}
+
+/// Files as (name, text, variable, sound value). Each is harmful if its `VALUE` is 1.
+const PLANTED: [(&str, &str, &str, &str); 4] = [
+    ("application.properties", "spring.kafka.producer.acks=VALUE\n", "${ACKS}", "all"),
+    ("create.sh", "#!/bin/sh\nkafka-topics.sh --create --topic NAME --replication-factor VALUE\n", "\"$1\"", "3"),
+    ("topic.tf", "resource \"kafka_topic\" \"NAME\" {\n  replication_factor = VALUE\n}\n", "var.copies", "3"),
+    (
+        "topic.yaml",
+        "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata:\n  name: NAME\n  \
+         labels: {strimzi.io/cluster: events}\nspec:\n  partitions: 1\n  replicas: VALUE\n",
+        "${COPIES}",
+        "3",
+    ),
+];
+/// Prefixes that move or rename a file.
+const MOVES: [&str; 7] =
+    ["docs/", "kafka/lab-test-", "apps/shop/src/test/", ".deploy/", "a/b/c/d/", "apps/vendor/", "shop/mirror-"];
+
+fn planted(more: &[(&str, &str, &str)]) -> Files {
+    let mut files = Files::from([("kafka/cluster.yaml".to_owned(), STRIMZI.to_owned())]);
+    for (index, (path, text, value)) in more.iter().enumerate() {
+        files.insert((*path).to_owned(), text.replace("NAME", &format!("t{index}")).replace("VALUE", value));
+    }
+    files
+}
+
+/// Returns the goal with each `flag` that a report offers as a remedy, and with `value` for the unknown ones.
+fn with_remedies(report: &str, flag: &str, value: &str) -> String {
+    let rows = report.split_once("To settle").and_then(|(_, rest)| rest.split_once("\n  Goal")).unwrap_or_default().0;
+    let mut arguments = ONE_KILL.to_owned();
+    for pair in Vec::from_iter(rows.split_whitespace()).windows(2).filter(|pair| pair[0] == flag) {
+        arguments += &format!(" {flag} {}", pair[1].trim_end_matches(['.', ';']).replace("=N", &format!("={value}")));
+    }
+    arguments
+}
+
+#[test]
+fn a_harmful_file_that_is_moved_or_gets_a_variable_stays_harmful() {
+    for (index, (name, text, variable, _)) in PLANTED.into_iter().enumerate() {
+        for prefix in if sweeps::enabled() { &MOVES[..] } else { &MOVES[index..=index] } {
+            for value in ["1", variable] {
+                let files = planted(&[(&format!("{prefix}{name}"), text, value)]);
+                let report = assert_verdict(&files, ONE_KILL, false, &files);
+                if report.starts_with("CANNOT JUDGE") {
+                    let settled = assert_verdict(&files, &with_remedies(&report, "--set", "1"), false, &files);
+                    assert!(settled.starts_with("GOAL MISSED"), "{report}\n{settled}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_remedy_settles_its_own_place_and_no_other() {
+    for (name, text, variable, sound) in PLANTED {
+        let (first, second) = (format!("examples/{name}"), format!("billing/{name}"));
+        for (flag, value) in [("--set", variable), ("--exclude", "1")] {
+            // A topic with the cluster's label is imported, and needs no remedy.
+            if flag == "--exclude" && text.contains("KafkaTopic") {
+                continue;
+            }
+            let files = planted(&[(&first, text, value)]);
+            let remedied = with_remedies(&assert_verdict(&files, ONE_KILL, false, &files), flag, sound);
+            assert_verdict(&files, &remedied, true, &remedied);
+            for later in ["1", variable] {
+                assert_verdict(&planted(&[(&first, text, value), (&second, text, later)]), &remedied, false, &remedied);
+            }
+            if flag == "--set" {
+                assert_verdict(&planted(&[(&first, text, "1")]), &remedied, false, &remedied);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_value_for_one_broker_does_not_replace_that_of_another() {
+    for (key, value) in HARMFUL {
+        let mut files = Files::new();
+        for (id, rack) in (1..).zip(["ams", "bru", "cph"]) {
+            files.insert(format!("k{id}/server.properties"), node(id, rack));
+        }
+        let files = edited(&files, &[("k1/server.properties", "", "KEY=${UNKNOWN}\n")], (key, value));
+        let sound = if key.ends_with("factor") { "3" } else { "2" };
+        let remedied = with_remedies(&assert_verdict(&files, ONE_KILL, false, &key), "--set", sound);
+        assert_verdict(&files, &remedied, true, &remedied);
+        let files = edited(&files, &[("k2/server.properties", "", "KEY=VALUE\n")], (key, value));
+        assert_verdict(&files, &remedied, false, &remedied);
+    }
+}
+
+#[test]
+fn a_second_definition_of_a_topic_does_not_hide_the_first() {
+    let text = PLANTED[3].1.replace("NAME", "orders");
+    for path in ["topics/clock.yaml", "topics/z.yaml", "topics/dev/orders.yaml"] {
+        assert_verdict(&planted(&[("topics/orders.yaml", &text, "3"), (path, &text, "1")]), ONE_KILL, false, &path);
+    }
 }

@@ -34,7 +34,7 @@ fn an_unread_value_withholds_the_verdict_until_it_is_given() {
         assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} {SHORT_RECOVERY} {more}")), status)
     };
     let report = audit("--cluster conf --plan-dir plans --page page.html", 0);
-    let opening = "CANNOT JUDGE  conf/k1.properties:7: `min.insync.replicas` is a placeholder\n  To settle  Give the value with --set min.insync.replicas=N.\n";
+    let opening = "CANNOT JUDGE  conf/k1.properties:7: `min.insync.replicas` is a placeholder\n  To settle  Give the value with --set min.insync.replicas@conf/k1.properties:7=N.\n";
     assert!(report.starts_with(opening) && !report.contains("Fix") && !dir.path().join("plans").exists(), "{report}");
     assert_contains(
         &report,
@@ -56,7 +56,7 @@ fn an_unread_value_withholds_the_verdict_until_it_is_given() {
 
     assert_exit(&sim_line(dir.path(), "import conf -o mine.yaml"), 0);
     assert!(audit("mine.yaml --check", 1).starts_with(opening));
-    assert!(audit("mine.yaml --check --set min.insync.replicas=2", 0).starts_with("GOAL MET"));
+    assert!(audit("mine.yaml --check --set min.insync.replicas@conf/k1.properties:7=2", 0).starts_with("GOAL MET"));
     assert!(audit("mine.yaml --check --set min.insync.replicas=3", 1).starts_with("GOAL MISSED"));
     assert_contains(
         &audit("mine.yaml --check --set unread=assume", 0),
@@ -179,7 +179,7 @@ fn a_local_compose_file_does_not_stand_for_another_cluster() {
     };
     let audit = |paths: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster {paths}")), 0);
     write(dir.path(), "one/compose.yaml", compose(1));
-    write(dir.path(), "two/compose.yaml", compose(2));
+    write(dir.path(), "two/compose.yaml", compose(1));
     assert!(
         audit("one two").starts_with("CANNOT JUDGE  two/compose.yaml:2: another project also has a service `kafka`")
     );

@@ -80,7 +80,14 @@ pub(crate) fn sample(scenario: Scenario, mut censuses: Vec<Census>) -> Result<Sc
 }
 
 fn request(goal: audit::Goal) -> Request {
-    Request { goal, seeds: SEEDS, is_goal_only: false, changes: WorkloadChanges::default(), traffic: None }
+    Request {
+        goal,
+        seeds: SEEDS,
+        is_goal_only: false,
+        covers_hosts: false,
+        changes: WorkloadChanges::default(),
+        traffic: None,
+    }
 }
 
 /// Returns the link to an audit, and the scenario file of its cluster.

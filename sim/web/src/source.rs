@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use faultline_campaigns::audit::sample::light_load;
+use faultline_campaigns::unread;
 use faultline_import::{Answers, AnyKafka, Import, Remark, Sites, Sorted, Storage, Version, lines, parse_start_up};
 use faultline_record::{base, file};
 use faultline_report::plan::first_seed;
@@ -160,6 +161,12 @@ impl Source {
         let guesses = import.censuses.iter().flat_map(|census| &census.guesses);
         let guesses: Vec<String> = guesses.map(|guess| Remark::of_guess(guess).to_string()).collect();
         import.remarks.retain(|remark| !guesses.contains(&remark.to_string()));
+        let fills = Vec::from_iter(pairs.extract_if(.., |(key, _)| key.contains('@')));
+        if !fills.is_empty() {
+            let checked = fills.iter().try_for_each(unread::check_fill);
+            let warnings = checked.and_then(|()| unread::fill(&mut import.scenario, &mut import.censuses, &fills));
+            import.remarks.extend(warnings.map_err(|why| format!("--set {why}"))?.into_iter().map(Remark::notice));
+        }
         if !pairs.is_empty() {
             let changed = census::with_settings(&import.scenario, &mut import.censuses, &pairs);
             import.scenario = changed.map_err(|why| format!("--set {why}"))?;

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use super::kustomization::Kustomization;
 use super::tree::{Class, Entry, Tree, runs_brokers};
 use super::{is_deployed, normal};
+use crate::compose_hosts::Nodes;
 use crate::findings::NoteKind;
 use crate::project::DEFAULTS;
 use crate::source::Source;
@@ -88,18 +89,23 @@ pub(super) fn find(storage: &dyn Storage, root: &Path, tree: &Tree) -> Vec<Deplo
     search.charts();
     search.kustomizations();
     search.terraform();
+    for entry in search.free(Class::TerraformShow) {
+        search.add(Deployment::new(entry));
+    }
     search.inventories();
+    search.compose_hosts();
     search.compose();
     search.manifests();
     search.values();
     search.brokers();
     search.scripts();
     search.add_topics();
+    search.add_labelled_topics();
     search.found
 }
 
 /// Returns the number of leading components that two paths share.
-fn shared(one: &Path, other: &Path) -> usize {
+pub(super) fn shared(one: &Path, other: &Path) -> usize {
     one.components().zip(other.components()).take_while(|(a, b)| a == b).count()
 }
 
@@ -211,7 +217,8 @@ impl<'a> Search<'a> {
         let mut all = Vec::new();
         for entry in self.free(Class::Kustomization).into_iter().filter(|entry| !entry.text.contains("kind: Component"))
         {
-            let Kustomization { resources, files, remote, transforms } = Kustomization::read(self.storage, &entry.path);
+            let Kustomization { resources, files, remote, transforms, .. } =
+                Kustomization::read(self.storage, &entry.path);
             // A base outside the tree has not been classified.
             let is_outside = |path: &&PathBuf| !normal(path).starts_with(normal(self.root)) || path.starts_with("..");
             let has_outside =
@@ -328,6 +335,40 @@ impl<'a> Search<'a> {
                 self.try_import(chosen.insert(alone));
             }
             if let Some(deployment) = chosen {
+                self.add(deployment);
+            }
+        }
+    }
+
+    /// Groups the Compose projects that share a quorum and have different ids, such as one for each site.
+    fn compose_hosts(&mut self) {
+        let files = self.free(Class::Compose);
+        if files.len() < 2 {
+            return;
+        }
+        let storage = self.storage;
+        let read_file =
+            |path: &str| storage.is_file(Path::new(path)).then(|| storage.read_configuration(Path::new(path)).ok())?;
+        let mut groups: Vec<(Deployment, Vec<Nodes>)> = Vec::new();
+        for file in files {
+            let name = file.path.to_string_lossy();
+            let Some(nodes) = Nodes::read((&name, &file.text), &read_file, &mut Findings::default()) else { continue };
+            // Files are sorted, so the last group is the nearest.
+            match groups.iter_mut().rev().find(|(_, others)| nodes.joins(others)) {
+                Some((deployment, others)) => {
+                    deployment.home = deployment.home.components().take(shared(&deployment.home, file.dir())).collect();
+                    deployment.paths.push(file.path.clone());
+                    others.push(nodes);
+                }
+                None => groups.push((Deployment::new(file), vec![nodes])),
+            }
+        }
+
+        for (mut deployment, nodes) in groups {
+            // A file next to the default one adds optional services to it.
+            let is_default = |path: &PathBuf| DEFAULTS.iter().any(|name| *path == deployment.home.join(name));
+            if nodes.len() > 1 && nodes.iter().any(Nodes::has_brokers) && !deployment.paths.iter().any(is_default) {
+                self.try_import(&mut deployment);
                 self.add(deployment);
             }
         }
@@ -479,6 +520,19 @@ impl<'a> Search<'a> {
         if self.try_import(&mut deployment).is_some() {
             self.found.clear();
             self.add(deployment);
+        }
+    }
+
+    /// Gives each deployment the topics that name its cluster, wherever they are.
+    fn add_labelled_topics(&mut self) {
+        let (files, overlays) = (self.free(Class::Topics), self.free(Class::Kustomization));
+        let labelled = super::topics::labelled(self.storage, self.tree, &self.found, &files, &overlays);
+        for (index, paths) in labelled.into_iter().enumerate().filter(|(_, paths)| !paths.is_empty()) {
+            let mut complete = self.found[index].with(paths);
+            // Topics that the cluster cannot hold stay unclaimed, so their statements are compared with the import.
+            if self.try_import(&mut complete).is_some() {
+                self.found[index] = complete;
+            }
         }
     }
 

@@ -12,7 +12,7 @@ use crate::Storage;
 const NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 /// Most kustomizations that one may include, directly or not.
 const MAX_INCLUDED: usize = 1_000;
-/// Fields that change nothing that an import reads.
+/// Fields that change nothing that an import reads, except as [`Kustomization::reassigns`] says.
 const NEUTRAL: &str = "apiVersion kind metadata resources bases namespace labels commonLabels commonAnnotations \
                        generatorOptions secretGenerator sortOptions buildMetadata";
 
@@ -27,6 +27,8 @@ pub(super) struct Kustomization {
     pub(super) remote: Vec<String>,
     /// Whether building it may change the manifests.
     pub(super) transforms: bool,
+    /// Whether its labels, annotations or namespace may change the cluster that a resource belongs to, or its mode.
+    pub(super) reassigns: bool,
 }
 
 /// Returns whether a path names a kustomization's file.
@@ -39,8 +41,13 @@ impl Kustomization {
     pub(super) fn read(storage: &dyn Storage, file: &Path) -> Self {
         let mut all = Self::default();
         let mut pending = vec![file.to_owned()];
+        let mut namespaces = BTreeSet::new();
         for _ in 0..MAX_INCLUDED {
-            let Some(next) = pending.pop() else { return all };
+            let Some(next) = pending.pop() else {
+                all.reassigns |= all.moves_resources(storage, &namespaces);
+                all.transforms |= all.reassigns;
+                return all;
+            };
             let documents = storage.read_configuration(&next).ok().and_then(|text| node::documents(&text).ok());
             match documents.as_deref() {
                 Some([document, ..]) if all.files.insert(normal(&next)) => {
@@ -52,12 +59,28 @@ impl Kustomization {
                                 && !document.get("resources").is_some_and(has_directories)
                     };
                     all.transforms |= !document.entries().iter().all(|(key, _)| is_neutral(&key.name));
+                    let metadata = ["labels", "commonLabels", "commonAnnotations"];
+                    all.reassigns |= metadata.iter().filter_map(|key| document.get(key)).any(addresses_operator);
+                    namespaces.extend(document.text("namespace").map(str::to_owned));
                     all.add(storage, next.parent().unwrap_or(Path::new("")), document, &mut pending);
                 }
                 _ => all.transforms = true,
             }
         }
         Self { transforms: true, ..all }
+    }
+
+    /// Returns whether setting these namespaces may join or separate Kafka's resources.
+    fn moves_resources(&self, storage: &dyn Storage, namespaces: &BTreeSet<String>) -> bool {
+        let Some(namespace) = namespaces.first() else { return false };
+        let names_other = |line: &str| {
+            let rest = line.split_once("namespace").or(line.split_once("watchedNamespace")).map(|(_, rest)| rest);
+            let value = rest.and_then(|rest| rest.trim_start_matches('"').strip_prefix(':'));
+            let name = value.and_then(|it| it.split([' ', '"', '\'', ',', '}']).find(|word| !word.is_empty()));
+            name.is_some_and(|name| name != namespace)
+        };
+        let mut texts = self.resources.iter().filter_map(|path| storage.read_configuration(path).ok());
+        namespaces.len() > 1 || texts.any(|text| text.to_lowercase().contains("kafka") && text.lines().any(names_other))
     }
 
     fn add(&mut self, storage: &dyn Storage, dir: &Path, document: &Node, pending: &mut Vec<PathBuf>) {
@@ -81,6 +104,13 @@ impl Kustomization {
             }
         }
     }
+}
+
+/// Returns whether any label or annotation is in the domain of a Kafka operator.
+fn addresses_operator(node: &Node) -> bool {
+    let is_of_operator = |name: &str| crate::resources::OPERATORS.iter().any(|domain| name.contains(domain));
+    node.items().iter().any(addresses_operator)
+        || node.entries().iter().any(|(key, child)| is_of_operator(&key.name) || addresses_operator(child))
 }
 
 fn has_directories(resources: &Node) -> bool {

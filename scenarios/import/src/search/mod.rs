@@ -5,6 +5,7 @@
 
 mod deployments;
 mod kustomization;
+mod topics;
 mod tree;
 
 use std::collections::BTreeSet;
@@ -16,13 +17,15 @@ use faultline_scenario::not_simulated::first_few;
 use self::deployments::Deployment;
 use self::kustomization::Kustomization;
 use self::tree::{Class, Entry, Tree};
+use crate::accounting::shell_word;
 use crate::project::DEFAULTS;
+use crate::statements::{self, Setting};
 use crate::{Remark, Storage, project, summary};
 
 /// Most deployments that a message lists.
 const MAX_LISTED: usize = 30;
 const FOREIGN: &str = "this file declares a cluster in a form that is not imported";
-/// Names of directories, and words in the names of files, that mark what does not run in production.
+/// Names of directories, and words in the names of files, that suggest what does not run in production.
 const NOT_DEPLOYED: [&str; 11] =
     ["test", "tests", "example", "examples", "sample", "samples", "doc", "docs", "molecule", "local", "dev"];
 
@@ -35,6 +38,10 @@ pub(crate) struct Selection {
     pub(crate) found: BTreeSet<PathBuf>,
     /// Path and text of the other files that mention Kafka and belong to no other deployment.
     pub(crate) others: Vec<(String, String)>,
+    /// The names of those whose path suggests that they do not apply to the cluster.
+    pub(crate) doubtful: BTreeSet<String>,
+    /// The files, directories and lines (`FILE:LINE`) that the user has excluded, in normal form.
+    pub(crate) excluded: BTreeSet<PathBuf>,
     pub(crate) unread: Vec<Unread>,
     pub(crate) guesses: Vec<String>,
     pub(crate) remarks: Vec<Remark>,
@@ -50,11 +57,16 @@ impl Selection {
     ///
     /// # Errors
     /// A directory cannot be searched, holds several deployments, or holds nothing and is the only argument.
-    pub(crate) fn of(storage: &dyn Storage, named: &[PathBuf]) -> Result<Self, String> {
-        let mut selection = Self::default();
+    pub(crate) fn of(storage: &dyn Storage, named: &[PathBuf], excluded: &[PathBuf]) -> Result<Self, String> {
+        let mut selection = Self { excluded: excluded.iter().map(|path| normal(path)).collect(), ..Self::default() };
+        if !excluded.is_empty() {
+            let names = Vec::from_iter(excluded.iter().map(|path| path.display().to_string()));
+            selection.remarks.push(Remark::notice(format!("Excluded from the search: {}", first_few(&names))));
+        }
+
         let mut searched = Vec::new();
         for path in named.iter().filter(|path| storage.is_dir(path)) {
-            let tree = Tree::walk(storage, path)?;
+            let tree = Tree::walk(storage, path, &selection.excluded)?;
             searched.push((path, deployments::find(storage, path, &tree), tree));
         }
         let mut searched = searched.iter();
@@ -62,7 +74,8 @@ impl Selection {
             match storage.is_dir(path).then(|| searched.next()).flatten() {
                 Some((dir, found, tree)) => selection.add_directory(storage, dir, tree, found, named)?,
                 None => match tree::source(storage, path) {
-                    Some(entry) => selection.add_other(&entry),
+                    Some(_) if selection.excluded.contains(&normal(path)) => {}
+                    Some(entry) => selection.add_other(storage, &entry),
                     None => selection.paths.push(path.clone()),
                 },
             }
@@ -167,18 +180,18 @@ impl Selection {
             }
         }
 
+        let homes = Vec::from_iter(found.iter().map(|deployment| deployment.home.clone()));
         for entry in tree.entries.iter().filter(|entry| !paths.contains(&entry.path)) {
-            let is_own = chosen.is_some_and(|chosen| chosen.has(&entry.path));
-            let is_inside = |other: &&Deployment| {
-                entry.path.starts_with(&other.home)
-                    && chosen.is_some_and(|chosen| !chosen.home.starts_with(&other.home))
-            };
-            if !is_own
-                && !others.iter().any(|other| other.has(&entry.path) || is_inside(other))
-                && is_deployed(&entry.path, dir)
-            {
-                self.add_other(entry);
+            if chosen.is_some_and(|own| own.has(&entry.path) || others.iter().any(|it| is_of_other(entry, it, own))) {
+                continue;
             }
+            // A path never hides a file. It only decides whether the file's values are applied or left to the user.
+            let is_near =
+                chosen.is_none_or(|own| !deployments::nearest([entry].into_iter(), &own.home, &homes).is_empty());
+            if !is_named(&entry.path) && (!is_deployed(&entry.path, dir) || !is_near || entry.class == Class::Listing) {
+                self.doubtful.insert(entry.path.display().to_string());
+            }
+            self.add_other(storage, entry);
         }
         if tree.unrelated > 0 {
             let count = summary::counted("other file", tree.unrelated);
@@ -190,26 +203,29 @@ impl Selection {
         Ok(())
     }
 
-    fn add_other(&mut self, entry: &Entry) {
+    fn add_other(&mut self, storage: &dyn Storage, entry: &Entry) {
         let name = entry.path.display().to_string();
         match entry.class {
             Class::Unreadable => {
                 let problem = entry.text.strip_prefix(&format!("{name}: ")).unwrap_or(&entry.text);
-                let remedy = "Repair or remove it, or pass the other files by name.";
+                let remedy = format!("Repair or remove it, or pass --exclude {}.", shell_word(&name));
                 self.unread.push(Unread::new(&name, problem, remedy).hiding(Fact::ALL));
             }
             // Only running the program would tell whether the line is in use.
             Class::Source => {
-                let line = crate::statements::weak_acks_in_source(&entry.text).unwrap_or(1);
-                let remedy = "If producers use it, pass --set acks=1; if not, --set acks=all.";
+                let line = statements::weak_acks_in_source(&entry.text).unwrap_or(1);
+                let (fill, file) = (shell_word(&format!("acks@{name}:{line}=1")), shell_word(&name));
+                let remedy = format!("If producers use it, pass --set {fill}; if not, --exclude {file}.");
                 let mut unread =
                     Unread::new(format!("{name}:{line}"), "this program seems to use a weak `acks`", remedy);
                 unread.worst.insert(ACKS.to_owned(), "1".to_owned());
                 self.unread.push(unread);
             }
-            Class::Listing => self
-                .guesses
-                .push(format!("The topics in {name} do not belong to the cluster; pass that file if they do.")),
+            Class::Listing => {
+                self.guesses
+                    .push(format!("The topics in {name} do not belong to the cluster; pass that file if they do."));
+                self.others.push((name, storage.read_configuration(&entry.path).unwrap_or_default()));
+            }
             _ => self.others.push((name, entry.text.clone())),
         }
     }
@@ -289,8 +305,28 @@ fn choose<'a>(dir: &Path, found: &'a [Deployment], named: &[PathBuf]) -> Option<
         (Some(only), ..) => Some(only),
         (None, _, [only]) => Some(only),
         (None, [only], _) if is_whole_directory(only) => Some(only),
-        _ => None,
+        // The main file chooses among several deployments, and the rest of the directory is still searched.
+        _ => found.iter().find(|deployment| deployment.base.is_none() && is_named(&deployment.paths[0])),
     }
+}
+
+/// Returns whether a file belongs to the deployment `other`, and so says nothing about `own`.
+fn is_of_other(entry: &Entry, other: &Deployment, own: &Deployment) -> bool {
+    let is_inside = entry.path.starts_with(&other.home) && !own.home.starts_with(&other.home);
+    // An application often has a Compose project for its developers, and uses the real cluster in production.
+    let is_shared = || {
+        let is_application = entry.class == Class::Source || crate::detect::is_application(&entry.text);
+        other.class == Class::Compose && own.class != Class::Compose && is_application
+    };
+    other.has(&entry.path) || is_inside && !is_shared()
+}
+
+/// Returns whether a file says anything about topics or producers that could miss a goal.
+fn concerns_workload(entry: &Entry) -> bool {
+    entry.class == Class::Source
+        || statements::scan(&entry.text)
+            .iter()
+            .any(|it| !Setting::OF_BROKERS.contains(&it.setting) && it.value.as_deref() != Some("all"))
 }
 
 /// Returns the files of a directory without a deployment, which may complete that of another argument.
@@ -313,7 +349,7 @@ fn parts(storage: &dyn Storage, dir: &Path, tree: &Tree, named: &[PathBuf]) -> R
 /// Returns whether a file below `root` may be in use in production.
 fn is_deployed(path: &Path, root: &Path) -> bool {
     let below = path.strip_prefix(root).unwrap_or(path).to_string_lossy().to_lowercase();
-    !below.split(['/', '\\', '-', '_', '.']).any(|word| NOT_DEPLOYED.contains(&word))
+    !tree::is_hidden(path, root) && !below.split(['/', '\\', '-', '_', '.']).any(|word| NOT_DEPLOYED.contains(&word))
 }
 
 /// Returns few arguments that import a deployment, with the applications' files that state `acks`.
@@ -346,5 +382,19 @@ fn arguments(deployment: &Deployment, found: &[Deployment], tree: &Tree, root: &
     };
     let homes: Vec<PathBuf> = found.iter().map(|other| other.home.clone()).collect();
     let applications = deployments::nearest(tree.entries.iter().filter(is_application), home, &homes);
-    [paths, applications].concat()
+    paths.extend(applications);
+
+    // A command that left such a file out would get a verdict that the whole directory does not support.
+    let is_left_out = |entry: &Entry| {
+        !paths.iter().any(|path| entry.path.starts_with(path))
+            && !found.iter().any(|other| is_of_other(entry, other, deployment))
+            && concerns_workload(entry)
+    };
+    let choosing = if deployment.base.is_some() { &deployment.paths[..] } else { &deployment.paths[..1] };
+    if choose(root, found, choosing).is_some_and(|chosen| chosen.paths == deployment.paths)
+        && tree.entries.iter().any(is_left_out)
+    {
+        return [&[root.to_owned()], choosing].concat();
+    }
+    paths
 }

@@ -1,5 +1,6 @@
 //! Walks a directory tree, and classifies the files that mention Kafka.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use faultline_scenario::yaml::node::{self, Node};
@@ -8,7 +9,7 @@ use crate::statements;
 use crate::storage::{HEAD, Storage};
 use crate::{
     Kind, ansible_files, compose, confluent, describe, detect, helm, helm_release, inventory, is_terraform, is_topics,
-    is_yaml, jinja, kubernetes, node_pools, programs, strimzi, topics,
+    is_yaml, jinja, kubernetes, node_pools, pods, programs, strimzi, terraform_show, topics,
 };
 
 /// Most files and directories in a tree.
@@ -17,11 +18,17 @@ pub(crate) const MAX_ENTRIES: usize = 200_000;
 const MAX_DEPTH: usize = 64;
 /// Most bytes of the files that mention Kafka, which are kept in memory.
 const MAX_BYTES: usize = 100 << 20;
-/// Directories of downloads and build products. Hidden ones are skipped too.
-const GENERATED: [&str; 7] =
-    ["node_modules", "target", "vendor", "venv", "__pycache__", "site-packages", "ansible_collections"];
+/// Words in the names of the hidden directories that are searched. The others hold the state of tools, or jobs for CI.
+const HIDDEN: [&str; 11] =
+    ["deploy", "k8s", "kubernetes", "helm", "ops", "infra", "kafka", "topic", "conf", "argo", "flux"];
+/// Directories of downloads and build products.
+const GENERATED: [&str; 5] = ["node_modules", "venv", "__pycache__", "site-packages", "ansible_collections"];
+/// Further ones, whose names may also be those of a service. They count as generated next to one of [`BUILD_FILES`].
+const OFTEN_GENERATED: [&str; 2] = ["target", "vendor"];
+const BUILD_FILES: [&str; 8] =
+    ["pom.xml", "Cargo.toml", "build.sbt", "project.clj", "go.mod", "composer.json", "Gemfile", "jsonnetfile.json"];
 /// Extensions of files that can configure a server or a client.
-const CONFIGURATIONS: [&str; 20] = [
+const CONFIGURATIONS: [&str; 27] = [
     "yaml",
     "yml",
     "properties",
@@ -42,6 +49,13 @@ const CONFIGURATIONS: [&str; 20] = [
     "tmpl",
     "template",
     "sh",
+    "bash",
+    "bat",
+    "ps1",
+    "mk",
+    "jsonnet",
+    "gotmpl",
+    "tftpl",
 ];
 /// Extensions of files that can hold a listing of topics, or an inventory.
 const TEXTS: [&str; 8] = ["", "txt", "out", "log", "describe", "tsv", "hosts", "inv"];
@@ -50,8 +64,9 @@ const PROGRAMS: [&str; 10] = ["py", "ts", "js", "go", "java", "cs", "kt", "scala
 /// Words in the paths of programs that declare infrastructure, as with AWS CDK or Pulumi.
 const OF_INFRASTRUCTURE: [&str; 6] = ["stack", "cdk", "pulumi", "infra", "deploy", "msk"];
 /// A file without any of these words, in its text or its name, is unrelated.
-const WORDS: [&str; 16] = [
+const WORDS: [&str; 17] = [
     "kafka",
+    "kubernetes.io/zone",
     "zookeeper",
     "broker",
     "msk",
@@ -105,6 +120,8 @@ pub(super) enum Class {
     Values,
     Kustomization,
     Terraform,
+    /// The output of `terraform show -json`, with a cluster.
+    TerraformShow,
     Inventory,
     Playbook,
     Script,
@@ -163,7 +180,7 @@ impl Tree {
     ///
     /// # Errors
     /// The directory cannot be read, or exceeds a limit.
-    pub(super) fn walk(storage: &dyn Storage, root: &Path) -> Result<Self, String> {
+    pub(super) fn walk(storage: &dyn Storage, root: &Path, excluded: &BTreeSet<PathBuf>) -> Result<Self, String> {
         let refuse = |limit: String| {
             format!("{}: this directory has more than {limit}; pass that of the deployment", root.display())
         };
@@ -187,19 +204,31 @@ impl Tree {
             }
             for path in paths {
                 let name = path.file_name().unwrap_or_default().to_string_lossy();
+                if !excluded.is_empty() && excluded.contains(&super::normal(&path)) {
+                    continue;
+                }
+                let is_of_tool = name.starts_with('.') && !HIDDEN.iter().any(|word| name.contains(word));
+                let is_generated = GENERATED.contains(&&*name)
+                    || OFTEN_GENERATED.contains(&&*name)
+                        && BUILD_FILES.iter().any(|file| storage.is_file(&dir.join(file)));
                 if !storage.is_dir(&path) {
                     files.push(path);
-                } else if !name.starts_with('.') && !GENERATED.contains(&&*name) && !storage.is_link(&path) {
+                } else if !is_of_tool && !is_generated && !storage.is_link(&path) {
                     pending.push((path, depth + 1));
                 }
             }
         }
 
         for path in files {
-            let Some(entry) = read(storage, path) else {
+            let Some(mut entry) = read(storage, path) else {
                 tree.unrelated += 1;
                 continue;
             };
+            // Such a directory holds a deployment only if the user names it.
+            let is_part = matches!(entry.class, Class::Topics | Class::Listing | Class::Source | Class::Unreadable);
+            if !is_part && is_hidden(&entry.path, root) {
+                entry.class = Class::Other;
+            }
             bytes += entry.text.len();
             if bytes > MAX_BYTES {
                 return Err(refuse(format!("{} MB of configuration that mentions Kafka", MAX_BYTES >> 20)));
@@ -214,6 +243,13 @@ impl Tree {
     pub(super) fn of(&self, class: Class) -> impl Iterator<Item = &Entry> + Clone {
         self.entries.iter().filter(move |entry| entry.class == class)
     }
+}
+
+/// Returns whether a file is in a directory below `root` that is hidden, or often generated.
+pub(super) fn is_hidden(path: &Path, root: &Path) -> bool {
+    let dir = path.strip_prefix(root).ok().and_then(Path::parent).unwrap_or(Path::new(""));
+    let mut names = dir.iter().map(|name| name.to_string_lossy()).filter(|name| name != "." && name != "..");
+    names.any(|name| name.starts_with('.') || OFTEN_GENERATED.contains(&&*name))
 }
 
 /// Reads and classifies a file; `None` if it is unrelated.
@@ -234,7 +270,8 @@ fn read(storage: &dyn Storage, path: PathBuf) -> Option<Entry> {
         let entry = Entry { class: Class::Other, ..entry };
         return (is_infrastructure && entry.foreign_cluster().is_some()).then_some(entry);
     }
-    if !(is_configuration || TEXTS.contains(&extension)) || name.contains("lock.") || !storage.is_file(&path) {
+    let is_lock = ["package-lock.", "pnpm-lock.", ".lock."].iter().any(|mark| name.contains(mark));
+    if !(is_configuration || TEXTS.contains(&extension)) || is_lock || !storage.is_file(&path) {
         return None;
     }
     let mentions = |text: &str| WORDS.iter().any(|word| text.contains(word));
@@ -254,14 +291,16 @@ fn read(storage: &dyn Storage, path: PathBuf) -> Option<Entry> {
     let is_index = is_index.iter().any(|start| name.starts_with(start)) || is_terraform(&name);
     // Neither need the properties of a client, which may get its servers from the program.
     let is_client = extension == "properties" && ["producer", "consumer"].iter().any(|word| name.contains(word));
-    if !is_index && !is_client && !mentions(&name) && !mentions(&text.to_ascii_lowercase()) {
+    let is_rendered = detect::is_rendered_json(&text);
+    if !is_index && !is_client && !is_rendered && !mentions(&name) && !mentions(&text.to_ascii_lowercase()) {
         return None;
     }
-    if !is_yaml(&name) && is_topics(&name, &text) {
+    if !is_yaml(&name) && !is_rendered && is_topics(&name, &text) {
         return Some(Entry { path, text: String::new(), class: Class::Listing });
     }
     // Large files of these kinds are dashboards, logs and the definitions of custom resources.
     if text.len() >= HEAD / 4
+        && !is_rendered
         && (!is_configuration || extension == "json" || text.contains("kind: CustomResourceDefinition"))
     {
         return None;
@@ -295,6 +334,8 @@ fn classify(path: &str, name: &str, text: &str) -> Class {
         "chart.yaml" => Class::Chart,
         "kustomization.yaml" | "kustomization.yml" => Class::Kustomization,
         _ if is_terraform(name) => Class::Terraform,
+        _ if terraform_show::has_cluster(text) => Class::TerraformShow,
+        _ if detect::is_rendered_json(text) => of_yaml(path, text),
         _ if ansible_files::is_variables(path) || detect::is_application(text) => Class::Other,
         _ if is_yaml(name) && !inventory::is_ini_content(text) => of_yaml(path, text),
         _ if name.ends_with(".sh") || text.starts_with("#!") => Class::Script,
@@ -327,6 +368,7 @@ fn of_yaml(path: &str, text: &str) -> Class {
         let has_kind = |kind: &str| text.lines().any(|line| line.trim_end().strip_prefix("kind: ") == Some(kind));
         return match () {
             () if has_kind("Kafka") || has_kind("StatefulSet") && runs_brokers(text) => Class::Servers,
+            () if detect::is_rendered_json(text) && (text.contains("\"Kafka") || runs_brokers(text)) => Class::Servers,
             () if has_kind("KafkaNodePool") => Class::Support,
             () if text.lines().any(|line| line.trim_end() == "services:") && runs_brokers(text) => Class::Compose,
             () => Class::Other,
@@ -345,6 +387,8 @@ fn of_yaml(path: &str, text: &str) -> Class {
     {
         Class::Servers
     } else if has(&node_pools::is_pool)
+        || has(&pods::is_node)
+        || has(&pods::is_scheduled) && is_of_kafka
         || has(&confluent::is_quorum)
         || has(&strimzi::is_replicator)
         || has(&kubernetes::is_workload) && images(text).any(|image| image.contains("zookeeper"))

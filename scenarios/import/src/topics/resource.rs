@@ -9,7 +9,7 @@ use crate::describe::objects;
 use crate::properties::Property;
 use crate::several::File;
 use crate::source::has_placeholder;
-use crate::{Findings, Place, node_pools, placeholders, resources, strimzi};
+use crate::{Findings, Place, node_pools, placeholders, resources, strimzi, terraform_show};
 
 /// API groups that have this resource. Confluent's resource of the same name has another format.
 const GROUPS: [&str; 2] = ["kafka.strimzi.io", "eventstreams.ibm.com"];
@@ -64,6 +64,9 @@ pub(crate) fn is_resource(document: &Node) -> bool {
 
 /// Returns the objects in a text that mentions topic resources. The importer of clusters reports invalid YAML.
 fn documents((file, text): File<'_>, findings: &mut Findings) -> Vec<Node> {
+    if terraform_show::is_its(text) {
+        return terraform_show::topics(text);
+    }
     let text = without_copy_artefacts(text);
     let filled = placeholders::with_placeholders(file, &text, findings);
     let parse = if text.contains("KafkaTopic") { node::documents_of_topics } else { node::documents };
@@ -73,18 +76,20 @@ fn documents((file, text): File<'_>, findings: &mut Findings) -> Vec<Node> {
 
 /// Returns whether a text has topic resources, and otherwise at most the users that often accompany them.
 pub(crate) fn has_only_topics(text: &str) -> bool {
-    let all = if text.contains("KafkaTopic") { documents(("", text), &mut Findings::default()) } else { Vec::new() };
+    let may_have =
+        if terraform_show::is_its(text) { !terraform_show::has_cluster(text) } else { text.contains("KafkaTopic") };
+    let all = if may_have { documents(("", text), &mut Findings::default()) } else { Vec::new() };
     all.iter().any(is_resource) && all.iter().all(|node| is_resource(node) || node.text("kind") == Some("KafkaUser"))
 }
 
 /// Returns whether a text has a topic resource.
 pub(crate) fn has_resource(text: &str) -> bool {
-    text.contains("KafkaTopic") && GROUPS.iter().any(|group| text.contains(group))
+    text.contains("KafkaTopic") && GROUPS.iter().any(|group| text.contains(group)) || terraform_show::is_its(text)
 }
 
 /// Adds the topics and clusters of a file. If `is_only_reader`, no other importer reports on the file.
 pub(super) fn read((file, text): File<'_>, is_only_reader: bool, topics: &mut Topics) {
-    if !["Kafka", "EventStreams"].iter().any(|kind| text.contains(kind)) {
+    if !["Kafka", "EventStreams"].iter().any(|kind| text.contains(kind)) && !terraform_show::is_its(text) {
         return;
     }
     let mut unreported = Findings::default();

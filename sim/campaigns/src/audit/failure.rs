@@ -30,6 +30,9 @@ const GRACE: Span = Span::from_secs(30);
 /// ISRs.
 const SETTLE: Span = Span::from_secs(40);
 
+/// The goal that adds the loss of any host to [`Kind::BrokerKilled`]. The released [`Kind`] has no variant for it.
+pub const HOST_LOST: &str = "host-lost";
+
 /// A kind of standard failure, in the order of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "cli", derive(clap::ValueEnum))]
@@ -48,6 +51,8 @@ pub enum Kind {
     /// The active controller is killed.
     ControllerKilled,
     /// The broker that matters most is killed: one that partitions or the quorum cannot spare, or else a leader.
+    /// Write `host-lost` to also check the loss of any host with all its brokers and voters.
+    #[cfg_attr(feature = "cli", value(alias = HOST_LOST))]
     BrokerKilled,
     /// Each broker is restarted in turn.
     RollingRestart,

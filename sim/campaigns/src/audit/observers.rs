@@ -8,6 +8,9 @@ use faultline_types::kafka::constraints::{Constraints, Promotion, RackCount};
 
 use super::layout::Layout;
 
+/// The Kafka version of Confluent Platform 6.1, which introduced the automatic promotion of observers.
+const FIRST_WITH_PROMOTION: &str = "2.7.0";
+
 /// Returns constraints for a topic with this `min.insync.replicas`; `None` if a site has too few brokers, or a rack is
 /// missing or spans sites.
 ///
@@ -20,8 +23,11 @@ pub(super) fn spanning_sites(
     min_isr: usize,
     factor: usize,
 ) -> Option<Constraints> {
+    let promotes = promotes(cluster);
     let (synchronous, observers) = match layout.sites.len() {
         0 | 1 => return None,
+        // Without promotion, each site needs the minimum by itself.
+        2 if !promotes => (min_isr, 0),
         2 => (min_isr.max(2) - 1, usize::from(min_isr > 1)),
         sites => (min_isr.div_ceil(sites - 1), 0),
     };
@@ -56,7 +62,22 @@ pub(super) fn spanning_sites(
         }
         Some(entries)
     };
-    Some(Constraints { replicas: take(synchronous)?, observers: take(observers)?, promotion: Promotion::UnderMinIsr })
+    let promotion = if promotes { Promotion::UnderMinIsr } else { Promotion::LeaderIsObserver };
+    Some(Constraints { replicas: take(synchronous)?, observers: take(observers)?, promotion })
+}
+
+fn promotes(cluster: &Scenario) -> bool {
+    cluster.is_kraft() || cluster.cluster.kafka.release().is_none_or(|release| release.has(FIRST_WITH_PROMOTION))
+}
+
+/// Returns constraints in the format of the cluster's release. Version 2 came with the promotion policy.
+pub(super) fn to_json(cluster: &Scenario, constraints: &Constraints) -> String {
+    let text = constraints.to_json();
+    if promotes(cluster) {
+        return text;
+    }
+    let new: serde_json::Value = serde_json::from_str(&text).expect("constraints are JSON");
+    serde_json::json!({"version": 1, "replicas": new["replicas"], "observers": new["observers"]}).to_string()
 }
 
 /// Describes constraints: `replicas 2 in east and 2 in west, observers 1 in east and 1 in west (under-min-isr)`.

@@ -136,7 +136,8 @@ impl Repair<'_> {
         Ok(())
     }
 
-    /// Proposes placement constraints for the topics that have some already, and for those in two sites.
+    /// Proposes placement constraints for the topics that have some already, and for those in two sites that
+    /// more replicas alone do not repair.
     fn constrain(&mut self) -> Result<(), String> {
         let cluster = &self.subject.scenario;
         let layout = &self.analysis.layout;
@@ -147,7 +148,9 @@ impl Repair<'_> {
             // Nothing can restore constraints that are unknown.
             let Ok(own) = placement::of_census_topic(&cluster.cluster.kafka, topic) else { continue };
             let min_isr = self.subject.min_isr(topic);
-            let is_useful = own.is_some() || layout.sites.len() == 2 && min_isr > 1;
+            // More replicas are the plainer change, and need no feature of Confluent Server.
+            let is_plain_enough = self.target(topic).is_some_and(|(_, kept)| kept == min_isr);
+            let is_useful = own.is_some() || layout.sites.len() == 2 && min_isr > 1 && !is_plain_enough;
             let Some(new) = observers::spanning_sites(cluster, layout, min_isr, topic.replication_factor.into())
                 .filter(|_| is_useful)
             else {
@@ -156,7 +159,7 @@ impl Repair<'_> {
             if topic.placement.is_empty() && (is_generic || Role::of(topic) != Role::Data) {
                 implied.insert(placement::default_key(&topic.name), (topic, new));
             } else {
-                listed.entry(new.to_json()).or_default().push(topic);
+                listed.entry(observers::to_json(cluster, &new)).or_default().push(topic);
             }
         }
 
@@ -165,7 +168,7 @@ impl Repair<'_> {
             if constraints.factor() != usize::from(topic.replication_factor) {
                 changes.push(Change::setting(Role::of(topic).factor_key(), constraints.factor()));
             }
-            changes.push(Change::setting(key, constraints.to_json()));
+            changes.push(Change::setting(key, observers::to_json(cluster, &constraints)));
         }
         changes.extend(listed.into_iter().filter_map(|(json, topics)| Change::of_topics(topics, CONSTRAINTS, json)));
         self.apply(changes)

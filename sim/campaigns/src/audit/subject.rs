@@ -26,6 +26,8 @@ pub struct Subject {
     pub relies_on_mirror: bool,
     /// Whether only the failures that the goal covers are simulated.
     pub is_goal_only: bool,
+    /// Whether the goal covers the loss of any host, with all its servers.
+    pub covers_hosts: bool,
 }
 
 /// The use of a topic, which decides what its outage stops.
@@ -81,7 +83,14 @@ impl Subject {
                 imply(TRANSACTIONS, config.transaction_state_log_num_partitions, factor);
             }
         }
-        Self { scenario: without_faults(scenario), census, rate: None, relies_on_mirror: false, is_goal_only: false }
+        Self {
+            scenario: without_faults(scenario),
+            census,
+            rate: None,
+            relies_on_mirror: false,
+            is_goal_only: false,
+            covers_hosts: false,
+        }
     }
 
     /// Returns a scenario's cluster with its own topics and rate.

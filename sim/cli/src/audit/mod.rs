@@ -10,7 +10,7 @@ use std::path::Path;
 
 use faultline_analysis::released;
 use faultline_audit::{Error, Input, Pool, Report, Request, json, page, text};
-use faultline_campaigns::audit::failure::Failure as StandardFailure;
+use faultline_campaigns::audit::failure::{Failure as StandardFailure, HOST_LOST};
 use faultline_campaigns::audit::{Goal, Interrupted};
 use faultline_report::page::Command;
 use faultline_report::report::command::command;
@@ -61,6 +61,7 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs, gates: &Gates) -> Result<
         goal: Goal { survive: args.survive.clone(), max_outage: args.max_outage, max_lost: args.max_lost },
         seeds: args.seeds,
         is_goal_only: more.goal_only && (more.migration || args.show.is_none()),
+        covers_hosts: command_line::values("survive").iter().any(|kind| kind == HOST_LOST),
         changes: args.changes.of_workload(),
         traffic: more.load.traffic(args),
     };

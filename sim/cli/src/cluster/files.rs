@@ -7,9 +7,9 @@ use faultline_import::{Import, Sorted, escape_controls};
 use faultline_record::writer::ledger;
 use faultline_scenario::census::Census;
 
-use super::{ClusterArgs, expand};
+use super::{ClusterArgs, EXCLUDE, expand, expand_exclusion};
 use crate::input::Disk;
-use crate::{Failure, experiment, input};
+use crate::{Failure, command_line, experiment, input};
 
 thread_local! {
     /// The last search of this command, with its arguments. It may have read a large tree and run `helm`.
@@ -30,8 +30,13 @@ impl ClusterArgs {
     pub(crate) fn files(&self, more: &[String]) -> Result<Sorted, Failure> {
         let expand_all = |patterns: &[String]| patterns.iter().map(|it| expand(it)).collect::<Result<Vec<_>, _>>();
         let named = [expand_all(&self.cluster)?.concat(), expand_all(more)?.concat()].concat();
+        let mut excluded = Vec::new();
+        for pattern in command_line::values(EXCLUDE) {
+            excluded.extend(expand_exclusion(&pattern)?);
+        }
         let known = SEARCHED.with_borrow(|last| Some(last.as_ref().filter(|(paths, _)| *paths == named)?.1.clone()));
-        let mut files = known.map_or_else(|| Sorted::read(&Disk, &named), Ok).map_err(Failure::Input)?;
+        let mut files =
+            known.map_or_else(|| Sorted::read_except(&Disk, &named, &excluded), Ok).map_err(Failure::Input)?;
         SEARCHED.set(Some((named, files.clone())));
         for (patterns, list) in [(&self.server_properties, &mut files.brokers), (&self.zoo_cfg, &mut files.ensemble)] {
             for path in expand_all(patterns)?.concat() {

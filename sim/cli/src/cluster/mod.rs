@@ -17,14 +17,15 @@ use faultline_types::zk::release::ZooKeeperRelease;
 
 pub(crate) use self::choose::Chosen;
 pub(crate) use self::files::{forget_files, last_files};
-pub(crate) use self::paths::expand;
+pub(crate) use self::paths::{EXCLUDE, expand, expand_exclusion};
 pub(crate) use self::reassignment::Reassignment;
 use crate::experiment::ExperimentArgs;
-use crate::render;
+use crate::{command_line, render};
 
 /// The user's configuration files, and values that the files do not specify.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Your own cluster", arg = render::offline_flag().help_heading("Your own cluster"))]
+#[command(arg = paths::exclude_flag())]
 pub struct ClusterArgs {
     /// Your cluster's files or repository, as paths or patterns; `-` is standard input. The format is detected from the content: `server.properties`,
     /// `zoo.cfg`, docker-compose, Strimzi, Confluent for Kubernetes, Event Streams, Helm, Kustomize, Terraform with Amazon
@@ -122,6 +123,9 @@ impl ClusterArgs {
         }
         if !cluster.is_empty() && render::is_offline() {
             words.push(format!("--{}", render::OFFLINE));
+        }
+        if !cluster.is_empty() {
+            words.extend(command_line::values(EXCLUDE).into_iter().flat_map(|path| [format!("--{EXCLUDE}"), path]));
         }
         let mirror_maker = self.mm2_properties.iter().map(|path| path.display().to_string());
         words.extend(mirror_maker.flat_map(|path| ["--mm2-properties".to_owned(), path]));

@@ -3,7 +3,32 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
+use clap::{Arg, ArgAction};
+
 use crate::Failure;
+
+/// Id of `--exclude`, and its key in the project file.
+pub(crate) const EXCLUDE: &str = "exclude";
+
+/// Returns `--exclude`, for which the released `ClusterArgs` has no field.
+pub(super) fn exclude_flag() -> Arg {
+    let help = "Leave a file, directory, pattern or `FILE:LINE` out of the search of your repository. Repeatable";
+    Arg::new(EXCLUDE)
+        .long(EXCLUDE)
+        .value_name("PATH")
+        .action(ArgAction::Append)
+        .help(help)
+        .help_heading("Your own cluster")
+}
+
+/// Expands a value of `--exclude`. One that matches nothing hides nothing, so it is no error.
+pub(crate) fn expand_exclusion(pattern: &str) -> Result<Vec<PathBuf>, Failure> {
+    let pattern = pattern.strip_suffix("/**").unwrap_or(pattern);
+    if !Path::new(pattern).exists() {
+        glob::Pattern::new(pattern).map_err(|error| Failure::Input(format!("{pattern}: {error}")))?;
+    }
+    Ok(expand(pattern).unwrap_or_else(|_| vec![PathBuf::from(pattern)]))
+}
 
 /// Expands a path or glob pattern to files.
 pub(crate) fn expand(pattern: &str) -> Result<Vec<PathBuf>, Failure> {

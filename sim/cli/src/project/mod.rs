@@ -14,10 +14,12 @@ use std::sync::OnceLock;
 use clap::parser::ValueSource;
 use clap::{Arg, Command};
 use faultline_audit::policy::{KNOWN_BUGS, Policy, Scope};
+use faultline_campaigns::audit::failure::HOST_LOST;
 use faultline_import::PROJECT_FILE;
 use faultline_report::report::command::{command, quoted};
 use faultline_scenario::yaml::{self, Fields, Item, scalar};
 
+use super::cluster::{EXCLUDE, expand_exclusion};
 use super::gate::{ALLOW, DENY};
 use super::render::{self, OFFLINE};
 use super::{Failure, command_line, input, output};
@@ -32,7 +34,7 @@ const SUBJECTS: [&str; 6] = ["scenario", "cluster", "server-properties", "mm2-pr
 /// Keys of the goal's limits.
 const LIMITS: [&str; 5] = ["max_outage", "max_lost", "max_read_outage", "max_duplicates", "min_availability"];
 /// The failures of an audit that concern one host. The others concern a site.
-const OF_HOSTS: [&str; 3] = ["broker-killed", "controller-killed", "rolling-restart"];
+const OF_HOSTS: [&str; 4] = [HOST_LOST, "broker-killed", "controller-killed", "rolling-restart"];
 
 /// The commands that decide a build, and therefore say when they leave the project file aside.
 const OF_BUILDS: [&str; 3] = ["audit", "fuzz", "survey"];
@@ -96,7 +98,7 @@ pub(super) fn expand(root: &Command, typed: &mut Vec<OsString>) -> Result<(), Fa
     for (long, value) in project.settings(name, has("migration")) {
         let is_taken = subcommand.get_arguments().any(|option| option.get_long() == Some(&long));
         // These add up.
-        if !is_taken || has(&long) && !["set", ALLOW, DENY].contains(&long.as_str()) {
+        if !is_taken || has(&long) && !["set", EXCLUDE, ALLOW, DENY].contains(&long.as_str()) {
             continue;
         }
         words.extend([format!("--{long}")].into_iter().chain(value));
@@ -169,12 +171,19 @@ impl Project {
             if let Some(files) = fields.required("cluster") {
                 project.read_files(&files, dir);
             }
+            for entry in fields.optional(EXCLUDE).iter().flat_map(Item::list) {
+                project.read_exclusion(&entry, dir);
+            }
             project.cluster.extend(OF_CLUSTER.into_iter().filter_map(|key| option(&mut fields, key, audit)));
             for (key, value) in fields.optional("set").iter().flat_map(|set| set.entries("settings")) {
                 let Some(value) = value.text("a value") else { continue };
-                project.cluster.push(setting("set", format!("{}={value}", key.name)));
+                let name = match key.name.split_once('@') {
+                    Some((name, place)) => format!("{name}@{}", dir.join(place).display()),
+                    None => key.name.clone(),
+                };
+                project.cluster.push(setting("set", format!("{name}={value}")));
                 let place = format!("{}:{}:{}", path.display(), key.at.line, key.at.column);
-                project.places.insert((key.name.clone(), value.to_owned()), place);
+                project.places.insert((name, value.to_owned()), place);
             }
             if fields.optional(OFFLINE).and_then(|item| item.choice(&[("true", true), ("false", false)])) == Some(true)
             {
@@ -210,6 +219,16 @@ impl Project {
                 Err(Failure::Input(why)) => file.error(why),
                 _ => self.cluster.push(setting("cluster", path)),
             }
+        }
+    }
+
+    fn read_exclusion(&mut self, item: &Item<'_>, dir: &Path) {
+        let Some(name) = item.text("a path or a pattern") else { return };
+        // The prefix keeps a name from being taken for an option.
+        let path = Path::new(".").join(dir).join(name.trim_start_matches("./")).display().to_string();
+        match expand_exclusion(&path) {
+            Err(Failure::Input(why)) => item.error(why),
+            _ => self.cluster.push(setting(EXCLUDE, path)),
         }
     }
 
@@ -312,6 +331,10 @@ pub(super) fn write(files: &[String], sites: usize) -> Result<String, Failure> {
             let _ = writeln!(text, "{key}: {}", scalar(&value));
         }
     }
+    let excluded = command_line::values(EXCLUDE);
+    if !excluded.is_empty() {
+        let _ = writeln!(text, "{EXCLUDE}: [{}]", Vec::from_iter(excluded.iter().map(|path| scalar(path))).join(", "));
+    }
     if render::is_offline() {
         text += "offline: true\n";
     }
@@ -323,7 +346,7 @@ pub(super) fn write(files: &[String], sites: usize) -> Result<String, Failure> {
     for (key, value) in pairs {
         let _ = writeln!(text, "  {}: {}", scalar(key), scalar(value));
     }
-    let survive = if sites > 1 { "site-lost" } else { "broker-killed" };
+    let survive = if sites > 1 { "site-lost" } else { HOST_LOST };
     let _ = write!(
         text,
         "goal:\n  survive: {survive}\n  max_lost: 0\naccept:\n  - id: {KNOWN_BUGS}\n    \

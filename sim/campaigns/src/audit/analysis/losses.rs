@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use faultline_analysis::timeline::many;
 use faultline_scenario::census::Bootstrap;
 use faultline_scenario::not_simulated::first_few;
-use faultline_types::id::BrokerId;
+use faultline_types::id::{BrokerId, HostId};
 use faultline_types::kafka::config::Acks;
 use faultline_types::options::OptionValue as _;
 
@@ -30,6 +30,10 @@ pub(super) fn findings(subject: &Subject, analysis: &Analysis) -> Vec<Finding> {
         all.extend(quorum(subject, loss).or_else(|| zookeeper_connect(subject, loss)));
         all.extend(voter_lists(subject, loss));
         all.extend(outages(subject, analysis, loss));
+    }
+    if subject.covers_hosts {
+        all.extend(shared_voters(subject));
+        all.extend(shared_replicas(subject, analysis));
     }
     all.extend(subject.census.bootstrap.iter().filter_map(|list| bootstrap(subject, analysis, list)));
     all
@@ -134,6 +138,49 @@ fn quorum(subject: &Subject, loss: Loss) -> Option<Finding> {
         let effect = format!("the {name} quorum is lost with {}, so no partition can fail over", loss.name(subject));
         let reason = format!("That removes {taken} of {}.", many(voters.len() as u64, voter));
         Finding::new(Problem::NoQuorum, [loss], effect, reason)
+    })
+}
+
+/// Finds a host that the quorum cannot spare, although it can spare any broker.
+fn shared_voters(subject: &Subject) -> Option<Finding> {
+    let cluster = &subject.scenario;
+    let voters = voters(cluster);
+    let count = |host: &HostId| voters.iter().filter(|(_, own)| own == host).count();
+    let host = voters.iter().map(|(_, host)| *host).max_by_key(count)?;
+    if count(&host) * 2 < voters.len() || quorum(subject, Loss::Broker).is_some() {
+        return None;
+    }
+
+    let (name, voter) = if cluster.is_kraft() { ("controller", "voter") } else { ("ZooKeeper", "server") };
+    let host_name = cluster.topology.host_name(host);
+    let effect = format!("the {name} quorum is lost with the host {host_name}, so no partition can fail over");
+    let reason = format!("That removes {} of {}.", count(&host), many(voters.len() as u64, voter));
+    let fix = (count(&host) > 1).then(|| format!("Run each {voter} on a host of its own."));
+    Some(Finding { fix, ..Finding::new(Problem::NoQuorum, [Loss::Broker], effect, reason) })
+}
+
+/// Finds a host with several brokers that partitions cannot spare, although they can spare any one broker.
+fn shared_replicas(subject: &Subject, analysis: &Analysis) -> Option<Finding> {
+    let cluster = &subject.scenario;
+    let mut hosts: BTreeMap<HostId, Vec<BrokerId>> = BTreeMap::new();
+    for broker in cluster.cluster.kafka.initial_brokers() {
+        hosts.entry(broker.host).or_default().push(broker.id);
+    }
+
+    hosts.into_iter().filter(|(_, ids)| ids.len() > 1).find_map(|(host, ids)| {
+        let (affected, ..) = analysis.select(|Class { shape, .. }, member| {
+            let taken = match member.partition {
+                Some(_) => member.replicas.iter().take(shape.factor()).filter(|id| ids.contains(id)).count(),
+                // Kafka knows nothing of hosts, so it may put all replicas of a site on these brokers.
+                None => Loss::Site(site_of(cluster, host)).takes(&shape.replicas).min(ids.len()),
+            };
+            !shape.fate(Loss::Broker).is_outage() && shape.factor() - taken < shape.needed.max(1)
+        })?;
+        let partitions = affected.with_verb(subject, "falls", "fall");
+        let effect = format!("{partitions} below min ISR without the host {}", cluster.topology.host_name(host));
+        let reason = format!("It runs {}.", brokers(&ids));
+        let fix = Some("Run each broker on a host of its own.".to_owned());
+        Some(Finding { affected, fix, ..Finding::new(Problem::BelowMinIsr, [Loss::Broker], effect, reason) })
     })
 }
 
