@@ -17,6 +17,6 @@ cluster:
     brokers:
       1: {host: kafka1, begins: by-hand}
       2: {host: kafka2, begins: by-hand}
-      3: {host: kafka3, begins: by-hand}
+      3: {host: kafka3, begins: by-hand, options: {log.dirs: "/a,/b"}}
       4: kafka4
 workload: {topics: 1, partitions: 1, replication_factor: 1, records_per_second: 1, producers: [{host: app}], consumers: []}

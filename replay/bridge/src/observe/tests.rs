@@ -83,7 +83,7 @@ fn errors_name_the_file_line_and_field() {
 
     let mut other = header();
     other["history"] = json!(FORMAT + 1);
-    assert_eq!(refusal(&[other]), "h.jsonl:1: `history`: format 4, but this build reads formats 1 to 3");
+    assert_eq!(refusal(&[other]), "h.jsonl:1: `history`: format 5, but this build reads formats 1 to 4");
     let mut unseen = header();
     unseen["sees"] = json!(["clients", "thoughts"]);
     assert!(refusal(&[unseen]).contains("`sees[1]`: unknown variant `thoughts`"));
