@@ -52,11 +52,16 @@ final class StopEvidence extends Cluster {
   }
 
   private void loseControllers() throws Exception {
-    partition("kafka1/kafka4,voter8,voter9");
+    partition("kafka3/kafka4,voter8,voter9");
     Thread.sleep(2000);
-    expect("a broker that has just lost the controllers", "stop broker3", "UNSAFE");
+    expect("a broker that has just lost the controllers", "stop broker1", "UNSAFE");
+    heal();
+    awaitSafe();
+
+    partition("kafka1/kafka4,voter8,voter9");
     Thread.sleep(12_000);
-    expect("a broker with stale metadata", "stop broker3", "UNSAFE");
+    // Broker 1 cannot forward DescribeQuorum, so the answer is an error.
+    check("a broker with stale metadata: not SAFE", !ask("stop broker3").startsWith("SAFE"));
     heal();
     awaitSafe();
   }
