@@ -55,6 +55,7 @@ fn import(ids: &[i32], topics: &str, max_partitions: u16, clients: &[File<'_>]) 
 fn clear_unstored(census: &mut faultline_scenario::census::Census) {
     census.origins.clear();
     census.places.clear();
+    census.reading = census::Reading::default();
 }
 
 fn on_six(topics: &str, max_partitions: u16) -> Import {
@@ -114,13 +115,13 @@ fn a_dead_broker_is_not_mistaken_for_its_empty_replacement() {
 }
 
 #[test]
-fn an_incomplete_listing_keeps_its_partitions_and_is_a_guess() {
+fn an_incomplete_listing_keeps_its_partitions_and_is_unread() {
     let whole = listing("a", "", &["1,4,2"]);
-    assert!(on_six(&whole, 9).censuses[0].guesses.is_empty());
+    assert!(on_six(&whole, 9).censuses[0].unread.is_empty());
     for text in [whole.replace("Count: 1", "Count: 5"), format!("{whole}Error while executing topic command")] {
         let census = on_six(&text, 9).censuses.remove(0);
         assert_eq!(shapes(&census), ["a 1x3 142"]);
-        assert!(census.guesses[0].contains("missing"));
+        assert!(census.unread[0].problem.contains("missing"));
     }
 }
 

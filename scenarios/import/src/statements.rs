@@ -159,11 +159,9 @@ pub(crate) fn scan(text: &str) -> Vec<Statement> {
             let word = default.map_or(value, |(_, default)| default);
             let literal =
                 setting.literal(word.split(|c: char| !c.is_alphanumeric() && c != '-').next().unwrap_or(word));
-            if literal.is_none()
-                && !has_placeholder(value)
-                && !(matches!(setting, Setting::TopicFactor | Setting::TopicMinIsr) && is_expression(value))
-                && !matches!(setting, Setting::Constraints | Setting::Assignment)
-            {
+            let is_of_topic = matches!(setting, Setting::TopicFactor | Setting::TopicMinIsr);
+            let is_unknown = has_placeholder(value) || is_of_topic && is_expression(value);
+            if literal.is_none() && !is_unknown && !matches!(setting, Setting::Constraints | Setting::Assignment) {
                 continue;
             }
             let is_assignment =

@@ -180,8 +180,9 @@ fn an_only_replica_on_ephemeral_storage_passes_no_restart() {
             format!("audit cluster.yaml --seeds 1 --goal-only --survive rolling-restart --check --rate 2 {LONG_POLLS}");
         let headline = |more: &str, status| assert_exit(&sim_line(dir.path(), &format!("{audit} {more}")), status);
         assert_contains(&headline("--migration", 1), &["BLOCKED  ", "the migration's restarts erase"]);
-        assert!(headline("", 1).starts_with("CANNOT JUDGE"), "{name}");
-        assert!(headline("--set replication.factor=3", 0).starts_with("GOAL MET"), "{name}");
+        assert!(headline("", 1).starts_with("GOAL MISSED"), "{name}");
+        let replicated = "--set replication.factor=3 --set offsets.topic.replication.factor=3";
+        assert!(headline(replicated, 0).starts_with("GOAL MET"), "{name}");
     }
 }
 
@@ -230,7 +231,7 @@ fn a_lost_response_is_explained_with_its_remedy_and_the_misleading_metric() {
 fn a_rollback_that_loses_records_names_the_hazard() {
     let dir = test_dir();
     write(dir.path(), "rig.yaml", sim("fidelity --case rollback-zk-behind --rig 0", 0));
-    let printed = assert_exit(&sim_line(dir.path(), "run rig.yaml --seed 0 -v"), 1);
+    let printed = assert_exit(&sim_line(dir.path(), "run rig.yaml --seed 1 -v"), 1);
     assert_contains(&printed, &["DATA LOSS: O-ROLLBACK-SAFE", "so the new controller started from outdated metadata"]);
     assert_contains(&printed, &["fewer than min.insync.replicas=2, and no replica could rejoin it"]);
     // The KRaft controller led when broker 1 was killed, and the ensemble never lost its quorum.
@@ -324,7 +325,7 @@ fn the_batch_of_the_copy_may_already_change_a_partition() {
 
 #[test]
 fn a_rollback_that_discards_an_isr_expansion_is_named() {
-    let printed = run(include_str!("data/rollback-discards-expansion.yaml"), "--seed 3763 --start-up-seed 475 -v", 1);
+    let printed = run(include_str!("data/rollback-discards-expansion.yaml"), "--seed 1 -v", 1);
     assert_contains(&printed, &["L-ISR-FULL violated", "while ZooKeeper was behind"]);
 }
 

@@ -85,7 +85,7 @@ fn settings_are_combined_if_neither_helps_alone() {
 #[test]
 fn a_pass_reruns_nothing() {
     let report = run(
-        &ONE_REPLICA.replace("for: forever, fault: host-crash, host: n2", "for: 9s, fault: stop, process: broker2"),
+        &ONE_REPLICA.replace("for: forever, fault: host-crash, host: n2", "for: 9s, fault: kill, process: broker2"),
         "",
     );
     assert_eq!(report.all("summary", "status"), ["pass"]);

@@ -66,5 +66,5 @@ schedule:
   faults:
     - {at: 0s, step: migrate, to: quorum}
     - {at: 53213ms, step: migrate, to: dual-write}
-    - {at: 56177ms, for: 20s, fault: partition, groups: [[controller101.frankfurt], [zk2.frankfurt, zk3.london]]}
-    - {at: 56170ms, for: 20s, fault: cut, from: frankfurt, to: zk5.london}
+    - {at: 57130ms, for: 20s, fault: partition, groups: [[controller101.frankfurt], [zk2.frankfurt, zk3.london]]}
+    - {at: 57123ms, for: 20s, fault: cut, from: frankfurt, to: zk5.london}
