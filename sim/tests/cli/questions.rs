@@ -191,3 +191,34 @@ fn a_red_campaign_has_its_limit_and_its_fix_in_the_first_block() {
         &["(limit: --deny failed-sends)", "Set delivery.timeout.ms="],
     );
 }
+
+#[test]
+fn a_stale_leaders_acknowledgements_hide_no_unread_records() {
+    let cluster = "--cluster @acks-one --kafka-version 3.6.2 --topics 1 --partitions 1 --rate 3";
+    let faults = "--fault 'cut north forever at 25694ms' --fault 'stop broker2 forever at 59195ms'";
+    let report = sim(&format!("run {cluster} {faults} --seed 10193 -v"), false, 0);
+    assert_contains(&report, &["256 acknowledged records lost", "had not read 511 acknowledged records"]);
+}
+
+#[test]
+fn a_partition_that_waits_for_an_isolated_successor_blames_the_isolation() {
+    let cluster = "--cluster @five-brokers --kafka-version 3.9.1 --topics 1 --partitions 2 --rate 3";
+    let faults =
+        "--fault 'stop broker2 broker3 broker4 broker5 for 90s at 3310ms' --fault 'cut south forever at 6234ms'";
+    let report = sim(&format!("run {cluster} {faults} --seed 10162 --max-outage 20s -v"), false, 1);
+    assert_contains(line_with(&report, &["  Cause "]), &["had left the ISR", "cut south"]);
+}
+
+#[test]
+fn an_isr_change_that_went_to_a_paused_former_controller_blames_the_pause() {
+    let faults = "--fault 'stop broker1 for 20s at 2s' --fault 'pause controller for 90s at 6s'";
+    let report = sim(&format!("run @base-kraft.yaml --set min.insync.replicas=3 {faults} --seed 0 -v"), false, 0);
+    assert_contains(line_with(&report, &["  Cause "]), &["was paused", "pause controller"]);
+}
+
+#[test]
+fn duplicates_get_no_fix_unless_they_fail_the_command() {
+    let fault = "--set enable.idempotence=false --fault 'cut broker1 to app for 40s'";
+    let report = sim(&format!("run @base-kraft.yaml {fault} --deny degraded --seed 0 -v"), true, 1);
+    assert!(report.contains("duplicate") && !report.contains("Set enable.idempotence=true"), "{report}");
+}

@@ -17,6 +17,8 @@ pub(super) struct Log {
     /// Offset, record and moment of the latest acknowledgement at each offset, sorted. Offsets that every reader has
     /// passed may be missing.
     acknowledged: VecDeque<(u64, ValueId, Instant)>,
+    /// Earlier acknowledgements at those offsets. They are the ones in the log if a stale leader gave the latest.
+    replaced: Vec<(u64, ValueId, Instant)>,
     /// The highest value that `end` has had.
     highest_end: u64,
     /// Highest log start offset of any replica.
@@ -35,7 +37,12 @@ impl Log {
     pub(super) fn add(&mut self, offset: u64, value: ValueId, at: Instant, passed: impl FnOnce() -> u64) {
         let index = self.index_of(offset);
         match self.acknowledged.get_mut(index) {
-            Some(known) if known.0 == offset => *known = (offset, value, at),
+            Some(known) if known.0 == offset => {
+                if known.1 != value {
+                    self.replaced.push(*known);
+                }
+                *known = (offset, value, at);
+            }
             _ => self.acknowledged.insert(index, (offset, value, at)),
         }
         self.end = offset + 1;
@@ -70,12 +77,18 @@ impl Log {
     /// Counts the records from `offset` on that are in the final log and that readers are entitled to. Returns their
     /// number and the time of the first one's acknowledgement, or `None` if there are none.
     pub(super) fn unread(&self, partition: TopicPartition, offset: u64, losses: &Losses) -> Option<(u64, Instant)> {
-        let mut due =
-            self.range(offset..self.highest_end).filter(|(_, value, _)| !losses.ledger().is_void(*value)).peekable();
+        let mut due = Vec::from_iter(self.range(offset..self.highest_end));
+        due.extend(self.replaced.iter().filter(|record| record.0 >= offset));
+        due.retain(|(_, value, _)| !losses.ledger().is_void(*value));
+        due.sort_unstable();
         // Building the final log is expensive, and most readers have caught up.
-        due.peek()?;
+        if due.is_empty() {
+            return None;
+        }
+
         let log = losses.final_log(partition);
-        let mut kept = due.filter(|(offset, value, _)| log.binary_search(&(*offset, *value)).is_ok()).peekable();
+        let mut kept =
+            due.into_iter().filter(|(offset, value, _)| log.binary_search(&(*offset, *value)).is_ok()).peekable();
         // A record that was removed meanwhile is not missed, but shows for how long the reader has been behind.
         let (.., since) = *kept.peek()?;
         let records = kept.filter(|(offset, ..)| !losses.is_removed(partition, *offset)).count() as u64;

@@ -68,6 +68,8 @@ pub(super) struct State {
     pub(super) controller: Option<ProcessId>,
     /// The same, even if it is no longer active.
     pub(super) last_controller: Option<ProcessId>,
+    /// Its predecessor.
+    pub(super) former_controller: Option<ProcessId>,
     /// The times at which a controller was elected.
     pub(super) controller_elections: Vec<Instant>,
     /// The times at which a coordinator removed a member that had not left.
@@ -212,6 +214,7 @@ impl State {
             is_simulated: false,
             last_fault: None,
             last_controller: None,
+            former_controller: None,
             harmed_sessions: ChunkedMap::new(),
             last_acks: ChunkedMap::new(),
             failed_tasks: ChunkedMap::new(),
@@ -474,6 +477,9 @@ impl State {
 
     fn on_elected(&mut self, controller: ProcessId) {
         self.controller_elections.push(self.now);
+        if self.last_controller != Some(controller) {
+            self.former_controller = self.last_controller;
+        }
         (self.controller, self.last_controller) = (Some(controller), Some(controller));
         if let Some(migration) = self.migration.as_mut().filter(|it| it.is_kraft() != self.succession.is_kraft()) {
             migration.switches.push(self.now);

@@ -49,7 +49,7 @@ impl Reason {
             Self::ClientIsolated { .. } | Self::NoBootstrap { .. } => CauseId::ClientIsolated,
             Self::LeaderUnreachable { .. } => CauseId::LeaderUnreachable,
             Self::ControllerUnreachable { .. } | Self::DeposedLeader { .. } => CauseId::ControllerUnreachable,
-            Self::NoIsrCandidate { .. } => CauseId::NoIsrCandidate,
+            Self::NoIsrCandidate { .. } | Self::SuccessorAbsent { .. } => CauseId::NoIsrCandidate,
             Self::Failover { .. } | Self::NotReelected { .. } => CauseId::Failover,
             Self::IsrShrink { .. } => CauseId::IsrShrink,
             Self::Election | Self::NoController { .. } => CauseId::Election,
@@ -205,6 +205,10 @@ impl Reason {
                 "A fetch of {} had failed, as happens when it learns of a new leader epoch before the leader does, and it \
                  waited for replica.fetch.backoff.ms.",
                 name(follower)
+            ),
+            Self::SuccessorAbsent { leader } => format!(
+                "The last leader, {}, was back, but had left the ISR when it stopped. No in-sync replica was available.",
+                name(leader)
             ),
             Self::NotReelected { leader } => {
                 format!("The last leader, {}, was back, but no replica had been elected yet.", name(leader))

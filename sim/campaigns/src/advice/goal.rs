@@ -88,7 +88,9 @@ impl Goal {
         if !self.is_red || self.gates.limits.fail_on_degraded || is_violated {
             let figures =
                 result.causes.iter().chain(&result.impact.causes).flat_map(|cause| Figure::of_cause(cause, result));
-            all.extend(figures.filter(|figure| figure.exceeds(figure.tolerated(), result)));
+            // Duplicates are no warning, so they fail a command only through their own limit or an invariant.
+            let matters = |figure: &Figure| *figure != Figure::Duplicates || !self.is_red || is_violated;
+            all.extend(figures.filter(|figure| matters(figure) && figure.exceeds(figure.tolerated(), result)));
         }
 
         let mut distinct = Vec::new();

@@ -9,9 +9,11 @@ const FAILURES: [&str; 6] =
     ["broker-killed", "site-lost", "controller-killed", "one-way-cut", "rolling-restart", "site-isolated"];
 /// An audit takes several runs, so only one question in this many gets one.
 const INTERVAL: u64 = 24;
+/// Its question reads files, so the shortest run includes an audit.
+const FIRST_SEED: u64 = 8;
 
 pub(super) fn check(question: &Question, _: &Answer) -> Checked {
-    if !question.seed.is_multiple_of(INTERVAL) || !question.reads_files() {
+    if question.seed % INTERVAL != FIRST_SEED || !question.reads_files() {
         return Ok(Outcome::DoesNotApply);
     }
     let kind = FAILURES[(question.seed / INTERVAL) as usize % FAILURES.len()];
@@ -32,6 +34,11 @@ pub(super) fn check(question: &Question, _: &Answer) -> Checked {
     ensure!(row["status"] == run.summary()["status"], "`{name}` is {}, and its run {headline}", row["status"]);
     // The failure of a site gets a second seed, and the row has the worse figure of the two.
     for field in ["write_outage_ns", "lost_records", "failed_sends", "split_brain_ns"] {
+        if field == "write_outage_ns" && row[field].is_null() {
+            let is_endless = list(&run.summary()["open_outages"]).iter().any(|side| side == "writes");
+            ensure!(is_endless, "`{name}` has a permanent outage, and its run is {headline}");
+            continue;
+        }
         let (of_row, of_run) = (number(&row[field]), run.figure(field));
         let agrees = if kind.starts_with("site-") { of_row >= of_run } else { of_row == of_run };
         ensure!(agrees, "`{name}` has {field} {of_row}, and its run {of_run}");

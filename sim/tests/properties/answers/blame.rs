@@ -54,7 +54,7 @@ pub(super) fn check_story(question: &Question, answer: &Answer) -> Checked {
     let mut shrunk = question.clone();
     for fault in question.faults.iter().rev() {
         let smaller = shrunk.with_faults(|other| other != fault);
-        if !smaller.faults.is_empty() && smaller.measure()?.figure(field) * 2 >= answer.figure(field) {
+        if !smaller.faults.is_empty() && is_as_bad(&smaller.measure()?, answer, field) {
             shrunk = smaller;
         }
     }
@@ -78,6 +78,13 @@ pub(super) fn check_story(question: &Question, answer: &Answer) -> Checked {
         }
     }
     Ok(Outcome::Holds)
+}
+
+/// Returns whether a figure is at least half of the original's. That of an endless outage only tells the run's length.
+fn is_as_bad(answer: &Answer, original: &Answer, field: &str) -> bool {
+    let is_open = |side: &str| list(&answer.summary()["open_outages"]).iter().any(|open| open == side);
+    let is_endless = field == "write_outage_ns" && is_open("writes") || field == "read_outage_ns" && is_open("reads");
+    is_endless || answer.figure(field) * 2 >= original.figure(field)
 }
 
 /// Returns whether other seeds do without one of the faults, which then only shifted the timing.

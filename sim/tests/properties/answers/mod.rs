@@ -113,7 +113,9 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
     assert!(tallies.values().all(|tally| tally.failed == 0), "see the counterexamples above");
     if seeds.count() >= 24 {
         assert!(tallies.values().all(|tally| tally.applied > 0), "a property applied to no case");
-        assert!(with_cause * 2 >= red && with_fix * 10 >= red, "too few red runs have a cause and a working fix");
+        assert!(with_cause * 4 >= red * 3, "too few red runs have a cause");
+        // Most random faults outlast any setting, so only about one red run in ten has a working fix.
+        assert!(red < 30 || with_fix > 0, "no red run has a working fix");
     }
 }
 

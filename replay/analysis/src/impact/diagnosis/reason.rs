@@ -111,6 +111,10 @@ pub(in crate::impact) enum Reason {
     NotReelected {
         leader: ProcessId,
     },
+    /// The last leader is back, but has left the ISR, whose members are unavailable.
+    SuccessorAbsent {
+        leader: ProcessId,
+    },
     Election,
     /// In ZooKeeper mode, no broker has taken over from the last controller yet.
     NoController {
@@ -258,6 +262,7 @@ impl Reason {
             NoQuorum { .. }
                 | MinoritySide { .. }
                 | NoIsrCandidate { .. }
+                | Self::SuccessorAbsent { .. }
                 | LeaderUnreachable { .. }
                 | ControllerUnreachable { .. }
         )

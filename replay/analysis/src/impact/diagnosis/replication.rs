@@ -130,9 +130,19 @@ impl Diagnosis<'_> {
         let chain = match controller.and_then(|controller| Some((controller, self.outage(leader, controller)?))) {
             _ if leading.writes_isr => self.store(leader, since)?,
             Some((controller, outage)) => Reason::ControllerUnreachable { leader, controller }.by(outage.fault),
-            None => self.controller(leader, since)?,
+            None => self.controller(leader, since).or_else(|| self.silent_former_controller(leader))?,
         };
         Some(chain.behind(Hop::IsrChange))
+    }
+
+    /// Explains an ISR change that went to the former controller. A broker keeps that address until a request fails,
+    /// which takes a timeout unless the connection is refused.
+    fn silent_former_controller(&self, leader: ProcessId) -> Option<Chain> {
+        let former = self.state.former_controller?;
+        if !matches!(self.state.absent.get(&former), None | Some(Absence::Paused | Absence::PowerLoss)) {
+            return None;
+        }
+        Some(self.outage(leader, former)?.chain().behind(Hop::Controller(former)))
     }
 
     /// Explains an ISR below `min.insync.replicas`, with the faults that keep the other replicas out of it.

@@ -11,7 +11,7 @@ use super::chain::{Hop, Subject};
 use super::harm::Finding;
 use super::{Chain, Diagnosis, Premise, Reason, Wait};
 use crate::impact::STALL;
-use crate::impact::state::MinIsr;
+use crate::impact::state::{Absence, MinIsr};
 
 /// Time that an election takes after a session has expired: a ZooKeeper tick, and the controller's work.
 const ELECTION: Span = Span::from_secs(4);
@@ -117,10 +117,9 @@ impl Diagnosis<'_> {
             let chain = match self.facts?.replica(leader, id) {
                 Replica::Leader(_) => return None,
                 Replica::Offline => self.failed_dir(leader).chain(),
-                Replica::Idle | Replica::Follower { .. } => self.election(wait).unwrap_or_else(|| {
-                    let stop = self.state.faults.last_stop(leader).filter(|stop| stop.until >= since);
-                    stop.map_or_else(Chain::unknown, |stop| Reason::NotReelected { leader }.by(stop.fault))
-                }),
+                Replica::Idle | Replica::Follower { .. } => {
+                    self.election(wait).unwrap_or_else(|| self.not_reelected(wait))
+                }
             };
             return Some(chain.behind(Hop::NewLeader));
         };
@@ -137,6 +136,29 @@ impl Diagnosis<'_> {
         chain.faults.extend(outage.fault);
         let premise = Self::premise_of(&chain, id, self.state.session_timeout());
         Some(chain.behind(Hop::NewLeader).provided(premise, outage.chain().behind(Hop::Leader(leader))))
+    }
+
+    /// Explains why the last leader does not lead although it has restarted.
+    fn not_reelected(&self, Wait { partition, leader, since, .. }: Wait) -> Chain {
+        let state = self.state;
+        let Some(stop) = state.faults.last_stop(leader).filter(|stop| stop.until >= since) else {
+            return Chain::unknown();
+        };
+
+        // The controller may have passed the leadership to a replica that failed before it took over.
+        let is_overdue =
+            self.has_session(leader) && state.now - stop.until.min(state.now) > state.session_timeout() + ELECTION;
+        let absent = Vec::from_iter(partition.isr.iter().filter(|member| !self.has_session(**member)));
+        if is_overdue && !absent.is_empty() {
+            let mut chain = Reason::SuccessorAbsent { leader }.by(stop.fault);
+            for &member in absent {
+                chain.faults.extend(self.session(member, since).and_then(|harm| harm.fault));
+                // A broker that restarts behind a cut counts as still starting.
+                chain.faults.extend(state.controller.and_then(|controller| state.cut(member, controller)));
+            }
+            return chain;
+        }
+        Reason::NotReelected { leader }.by(stop.fault)
     }
 
     /// Returns the premise of a result of [`Self::failover`]. Anything that prevents a reaction matters only once the
@@ -248,6 +270,10 @@ impl Diagnosis<'_> {
             chain.faults.extend(harm.and_then(|it| it.fault));
             return chain.behind(Hop::Broker(former));
         }
+        if let Some(mut chain) = self.blocked_refresh(wait, former) {
+            chain.faults.extend(harm.and_then(|it| it.fault));
+            return chain;
+        }
         let chain = match harm {
             Some(harm) if harm.cost >= STALL => {
                 // A cut keeps the client from learning that the broker is down.
@@ -269,6 +295,20 @@ impl Diagnosis<'_> {
             harm => harm.map(Finding::chain).or_else(|| self.stale_metadata(wait)).unwrap_or_else(Chain::unknown),
         };
         chain.behind(Hop::Broker(former))
+    }
+
+    /// Explains a client that is refused by a dead leader's host, and asks an unreachable broker for the new leader.
+    /// No request to the former leader has to time out then.
+    fn blocked_refresh(&self, Wait { client, since, .. }: Wait, former: ProcessId) -> Option<Chain> {
+        let facts = self.facts?;
+        let last_drop = |peer| facts.connection(client, peer).blocked.map(|it| it.at).filter(|at| *at >= since);
+        let is_dead = matches!(self.state.absent.get(&former)?, Absence::Killed | Absence::Exited(_));
+        if !is_dead || self.state.cut(client, former).is_some() || last_drop(former).is_some() {
+            return None;
+        }
+
+        let (_, peer) = self.state.started_brokers().filter_map(|peer| Some((last_drop(peer)?, peer))).max()?;
+        Some(self.outage(client, peer)?.chain().behind(Hop::Metadata(Some(peer))))
     }
 
     /// Explains a client that has not learned of a leader that was elected during its wait.

@@ -103,9 +103,11 @@ impl Teller<'_> {
                 beats.push(self.fault(incident));
             }
         }
-        for step in self.outline.result.impact.steps.iter().filter(|step| is_blamed(&step.id) && &*step.kind != "wait")
-        {
-            if let Some(at) = step.start.filter(|at| *at <= until) {
+        for step in &self.outline.result.impact.steps {
+            // A recreated topic has new leaders, epochs and offsets, which would make no sense without these steps.
+            let replaces_topic = matches!(&*step.kind, "delete-topic" | "create-topic");
+            let is_told = replaces_topic || is_blamed(&step.id) && &*step.kind != "wait";
+            if let Some(at) = step.start.filter(|at| is_told && *at <= until) {
                 beats.push(Beat::new(at, Role::Fault, format!("an operator ran \"{}\"", step.text)));
             }
         }
