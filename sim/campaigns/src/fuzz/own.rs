@@ -85,7 +85,7 @@ pub fn with_unread(scenario: &str, unread: &[Unread]) -> String {
     let lines = unread.iter().map(|unread| {
         format!(
             "{UNREAD}{}\n",
-            serde_json::json!(format!("{unread}. {}", crate::unread::remedies(std::slice::from_ref(unread)).concat()))
+            serde_json::json!(format!("{unread}. {}", Unread::remedies(std::slice::from_ref(unread)).concat()))
         )
     });
     with_comments(scenario, &String::from_iter(lines))
