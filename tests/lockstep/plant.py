@@ -18,7 +18,7 @@ ROOT = HERE.parents[1]
 COPY = ROOT / "target/lockstep/planted"
 COMPONENTS = ("controller", "replication", "groups")
 # Most mistakes show in the first schedules, and a JVM takes seconds to start.
-BATCHES = ("0..8", "8..32", "32..96")
+BATCHES = ("0..8", "8..32", "32..96", "96..500")
 SWITCH = """
 fn planted(number: usize) -> bool {
     static CHOSEN: std::sync::OnceLock<Option<usize>> = std::sync::OnceLock::new();

@@ -2,7 +2,7 @@ name: forgotten-isr-expansion
 description: |-
   Writes with acks=all are lost although nothing crashes. Two followers rejoin the ISR while the leader has a slow
   link to the controller, and the leader forgets that it has proposed the second. A network partition then leaves that
-  follower with the controller, which elects it. The old leader goes on acknowledging writes without it. With the fix,
+  follower with the controller, which elects it. The old leader keeps acknowledging writes without it. With the fix,
   those writes wait for the follower.
 
 topology:

@@ -45,6 +45,7 @@ pub(crate) enum Event<'a> {
     Loaded {
         broker: i32,
         config: Properties,
+        recovery_points: Vec<(TopicPartition, u64)>,
     },
     Metadata(Value),
     ControlledShutdown,
@@ -267,4 +268,6 @@ struct ReplicaFields {
     source: Option<BrokerId>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_throttled: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_segment_closed: bool,
 }

@@ -92,7 +92,12 @@ impl Incarnation {
         let config = inspect::config(broker::replicas(broker));
         if self.published.is_none() {
             self.has_failed_write &= broker.has_offline_log_dir();
-            events.push(Event::Loaded { broker: config.broker_id, config: metadata::properties(config) });
+            let recovery_points = inspect::recovery_points(broker::replicas(broker)).to_vec();
+            events.push(Event::Loaded {
+                broker: config.broker_id,
+                config: metadata::properties(config),
+                recovery_points,
+            });
         }
 
         let (known_offset, known) = self.published.get_or_insert_default();

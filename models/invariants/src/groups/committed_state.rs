@@ -30,6 +30,8 @@ struct Committed {
     coordinator: ProcessId,
     /// The leader epoch and the offset.
     place: (i32, u64),
+    /// The group epoch since which the subscribed topics are unchanged.
+    metadata_epoch: i32,
     state: Arc<ConsumerGroupState>,
 }
 
@@ -38,8 +40,12 @@ impl CommittedState {
         match what {
             Observation::Membership { group, event } => {
                 let MembershipEvent::Committed { leader_epoch, offset, state } = &**event else { return };
-                check_owners(state, views, check_log);
                 let before = self.groups.get(group);
+                let metadata_epoch = match before {
+                    Some(before) if before.state.metadata_hash == state.metadata_hash => before.metadata_epoch,
+                    _ => state.epoch,
+                };
+                check_owners(state, metadata_epoch, views, check_log);
                 let place = (*leader_epoch, *offset);
                 if before.is_none_or(|before| before.place < place) {
                     // A real client's JoinGroup or DeleteGroups drops an empty group, whose successor starts at epoch 1.
@@ -54,7 +60,7 @@ impl CommittedState {
                     );
                     self.groups.insert(
                         group.clone(),
-                        Committed { coordinator: views.process, place, state: Arc::clone(state) },
+                        Committed { coordinator: views.process, place, metadata_epoch, state: Arc::clone(state) },
                     );
                 }
             }
@@ -79,7 +85,7 @@ impl CommittedState {
     }
 }
 
-fn check_owners(state: &ConsumerGroupState, views: Views<'_>, check_log: &mut CheckLog) {
+fn check_owners(state: &ConsumerGroupState, metadata_epoch: i32, views: Views<'_>, check_log: &mut CheckLog) {
     let mut owners = ChunkedMap::new();
     let mut instances = ChunkedMap::new();
     let mut check = |invariant, id: MemberId, rival: Option<MemberId>, what: &dyn std::fmt::Display| {
@@ -93,7 +99,11 @@ fn check_owners(state: &ConsumerGroupState, views: Views<'_>, check_log: &mut Ch
         });
     };
     for (id, member) in &state.members {
-        for (partition, _) in member.held() {
+        for (partition, since) in member.held() {
+            // It may belong to an earlier topic of this name, which Kafka assigns independently.
+            if since < metadata_epoch && views.store.was_deleted(partition.topic) {
+                continue;
+            }
             check(Invariant::Exclusive, *id, owners.insert(partition, *id), &partition);
         }
         if !member.instance.is_none() {

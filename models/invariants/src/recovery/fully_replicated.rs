@@ -137,7 +137,12 @@ impl FullyReplicated {
             let wanted = sampled[partition].min(true_hw);
             let broker = roster.broker_number(*id).filter(|b| roster.wanted(roster.brokers[*b].1))?;
             let leo = logs.replica(broker, partition).leo();
-            let lacks = leo < wanted || logs.agrees(broker, partition, wanted) == Some(false);
+            // Where all replicas have the same other records, the committed ones are lost. R-NO-GLOBAL-LOSS reports that,
+            // and nothing is left to replicate.
+            let digest = |broker| logs.replica(broker, partition).digest(wanted);
+            let is_unanimous =
+                || replicas.iter().all(|id| roster.broker_number(*id).and_then(digest) == digest(broker));
+            let lacks = leo < wanted || logs.agrees(broker, partition, wanted) == Some(false) && !is_unanimous();
             lacks.then(|| (broker, logs.divergence_offset(broker, partition).min(leo)))
         })
     }

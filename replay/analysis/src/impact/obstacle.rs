@@ -1,6 +1,6 @@
 //! Conditions that an operator's step has created, and that block writes or replication.
 
-use faultline_types::id::{ProcessId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
 
 use super::cause::CauseId;
 use super::operations::{StepName, Throttled};
@@ -24,6 +24,11 @@ pub(super) enum Obstacle {
         partition: TopicPartition,
         replicas: Vec<ProcessId>,
         step: StepName,
+    },
+    /// A reassignment has replaced another, and now both adds and removes a broker.
+    EndlessReassignment {
+        partition: TopicPartition,
+        broker: BrokerId,
     },
     BrokerRemoved {
         partition: TopicPartition,
@@ -54,7 +59,7 @@ impl Obstacle {
     pub(super) fn id(&self) -> CauseId {
         match self {
             Self::TopicDeleted { .. } => CauseId::TopicDeleted,
-            Self::IsrDeleted { .. } => CauseId::ReassignmentCancelled,
+            Self::IsrDeleted { .. } | Self::EndlessReassignment { .. } => CauseId::ReassignmentCancelled,
             Self::EligibleCleared { .. } => CauseId::EligibleLeadersCleared,
             Self::BrokerRemoved { .. } => CauseId::BrokerRemoved,
             Self::DuplicateBroker { .. } => CauseId::DuplicateBroker,
@@ -82,6 +87,11 @@ impl Obstacle {
                     replicas.join(", ")
                 )
             }
+            Self::EndlessReassignment { partition, broker } => format!(
+                "The reassignment of {} replaced an earlier one, and now both adds and removes broker {broker}, so it never \
+                 completes (known bug replaced-reassignment-hangs).",
+                name(partition)
+            ),
             Self::BrokerRemoved { partition, broker, step } => format!(
                 "{} was removed by {step} while it still had a replica of {}. Kafka does not move replicas by itself.",
                 state.name(*broker),
@@ -124,6 +134,7 @@ impl Obstacle {
                 "Change min.insync.replicas only while every partition has a leader. Afterwards, only an unclean election \
                  brings the partition back."
             }
+            Self::EndlessReassignment { .. } => "Cancel a reassignment before you replace it.",
             Self::BrokerRemoved { .. } => {
                 "Move a broker's replicas away before removing it, as `decommission-broker` does."
             }

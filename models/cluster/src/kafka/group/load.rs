@@ -174,7 +174,7 @@ impl GroupCoordinator {
                 .map_or_else(GroupMetadata::default, |stored| GroupMetadata::restored(&stored, host.ctx.now));
             let consumer = found.consumer.map(|(state, offset)| {
                 self.await_log_end(host, partition, Pending::ConsumerGroup(Arc::clone(&state)), offset);
-                ConsumerGroup::restored(state, found.assigned_at, &self.config, host.ctx.now)
+                ConsumerGroup::restored(state, found.assigned_at, &self.config, host)
             });
             let group = GroupMetadata { offsets: found.offsets, empty_since: found.empty_since, consumer, ..restored };
             if group.state() != GroupState::Empty {

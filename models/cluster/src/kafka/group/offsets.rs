@@ -91,7 +91,7 @@ impl GroupCoordinator {
         }
         let group = self.groups.get_mut(&membership.group).ok_or(ErrorCode::IllegalGeneration)?;
         if let Some(group) = &group.consumer {
-            return group.check_commit(membership, &commit.offsets, self.appends.runtime.as_ref());
+            return group.check_commit(membership, &commit.offsets, self.appends.runtime.as_ref(), host.cache);
         }
         group.check(membership)?;
         let phase = group.phase;

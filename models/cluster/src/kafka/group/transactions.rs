@@ -88,7 +88,7 @@ impl GroupCoordinator {
         let group = self.groups.get(&membership.group).ok_or(ErrorCode::IllegalGeneration)?;
         let Some(group) = &group.consumer else { return group.check(membership) };
         // Producers do not know STALE_MEMBER_EPOCH.
-        group.check_commit(membership, offsets, self.appends.runtime.as_ref()).map_err(|error| match error {
+        group.check_commit(membership, offsets, self.appends.runtime.as_ref(), cache).map_err(|error| match error {
             ErrorCode::StaleMemberEpoch => ErrorCode::IllegalGeneration,
             error => error,
         })

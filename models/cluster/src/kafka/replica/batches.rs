@@ -142,6 +142,18 @@ impl Chunk {
 struct Base {
     digest: Fingerprint,
     producers: ProducerStates,
+    /// Offset below which batches no longer count for the producer state.
+    forgotten_below: u64,
+}
+
+impl Base {
+    fn replay(&mut self, headers: impl IntoIterator<Item = Header>) {
+        for header in headers {
+            if header.next_offset() > self.forgotten_below {
+                self.producers.update(header);
+            }
+        }
+    }
 }
 
 /// Contiguous batches. Clones share the sealed chunks. An index is valid until [`Batches::delete_below`] is called.
@@ -236,7 +248,7 @@ impl Batches {
         self.sealed_len -= chunks * CHUNK;
         let base = Shared::make_mut(&mut self.base);
         for chunk in Shared::make_mut(&mut self.sealed).drain(..chunks) {
-            chunk.headers.to_vec().into_iter().for_each(|header| base.producers.update(header));
+            base.replay(chunk.headers.to_vec());
             base.digest = chunk.digest;
         }
     }
@@ -246,12 +258,19 @@ impl Batches {
         self.open.iter().fold(self.sealed_digest(), |digest, batch| extend(digest, batch))
     }
 
-    /// Rebuilds the producer state from all batches, including deleted ones.
+    /// Rebuilds the producer state from all batches that are not forgotten, including deleted ones.
     pub(super) fn producers(&self) -> ProducerStates {
-        let mut producers = self.base.producers.clone();
-        let sealed = self.sealed.iter().flat_map(|chunk| chunk.headers.to_vec());
-        sealed.chain(self.open.iter().map(|batch| Header::of(batch))).for_each(|header| producers.update(header));
-        producers
+        let mut base = Base::clone(&self.base);
+        base.replay(self.sealed.iter().flat_map(|chunk| chunk.headers.to_vec()));
+        base.replay(self.open.iter().map(|batch| Header::of(batch)));
+        base.producers
+    }
+
+    /// Leaves the batches below `offset`, and those that are already freed, out of [`Batches::producers`].
+    pub(super) fn forget_producers_below(&mut self, offset: u64) {
+        let base = Shared::make_mut(&mut self.base);
+        base.producers = ProducerStates::default();
+        base.forgotten_below = offset;
     }
 
     fn sealed_digest(&self) -> Fingerprint {

@@ -28,6 +28,8 @@ pub struct ReplicaState {
     pub source: Option<BrokerId>,
     /// Whether the leader's replication quota applies to it.
     pub is_throttled: bool,
+    /// Whether a rejected batch has ended the active segment.
+    pub is_segment_closed: bool,
 }
 
 /// Updates `known` to the state of all online replicas. Returns the states that are new, and the replicas that are gone.
@@ -54,12 +56,18 @@ fn state(manager: &ReplicaManager, partition: &Partition) -> ReplicaState {
         proposed_isr: partition.isr.proposed().cloned(),
         source: partition.following,
         is_throttled: partition.throttled.as_leader && manager.shared.quotas.leader.limit.is_some(),
+        is_segment_closed: partition.log.segments().is_active_closed(),
     }
 }
 
 /// Returns the broker's effective configuration.
 pub fn config(manager: &ReplicaManager) -> &BrokerConfig {
     &manager.shared.config
+}
+
+/// Returns the recovery points of the last checkpoint.
+pub fn recovery_points(manager: &ReplicaManager) -> &[(TopicPartition, u64)] {
+    &manager.shared.storage.recovery_points
 }
 
 /// Returns the batch that contains an offset.

@@ -119,13 +119,14 @@ impl ReplicaManager {
 
     fn begin_recovery(&mut self, ctx: &mut Ctx<'_>, dir: u8, from_the_start: bool) {
         let points = &self.shared.storage.recovery_points;
-        let logs: Vec<u64> = (self.partitions.values().filter(|partition| partition.dir == dir))
-            .map(|partition| {
-                let point = if from_the_start { 0 } else { checkpointed(points, partition.id) };
-                partition.log.bytes_to_recover(point)
-            })
-            .filter(|bytes| *bytes > 0)
-            .collect();
+        let mut logs = Vec::new();
+        for partition in self.partitions.values_mut().filter(|partition| partition.dir == dir) {
+            let point = if from_the_start { 0 } else { checkpointed(points, partition.id) };
+            partition.log.recover_producers(point);
+            logs.push(partition.log.bytes_to_recover(point));
+        }
+        logs.retain(|bytes| *bytes > 0);
+
         let bytes = logs.iter().sum();
         if bytes == 0 {
             return;

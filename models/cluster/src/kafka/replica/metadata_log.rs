@@ -46,6 +46,15 @@ impl ReplicaManager {
 
     /// Applies the changes that [`ReplicaManager::leader_and_isr`] ignores. Call it first, with the same partitions.
     pub fn follow_metadata(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, updates: &[PartitionLeadership]) {
+        // A delayed fetch that any partition of this change wakes also notices the new epochs of the others.
+        for assigned in updates {
+            if let Some(partition) = self.partitions.get_mut(assigned.partition)
+                && partition.leader_epoch < assigned.state.leader_epoch
+            {
+                partition.notify_sessions(&mut self.shared.sessions, Wake::Later);
+            }
+        }
+
         for assigned in updates {
             let id = assigned.partition;
             let state = &assigned.state;

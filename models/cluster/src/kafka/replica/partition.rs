@@ -321,7 +321,8 @@ impl Partition {
         let visible = read.stable.as_ref().map_or(read.high_watermark, |stable| stable.last_stable_offset);
         let end = if is_follower { self.log.log_end() } else { visible };
         if offset > end && shared.answers_readers_ahead {
-            return true;
+            // Kafka resolves the offset to the start of its batch (`LocalLog.convertToOffsetMetadataOrThrow`).
+            return self.log.batch_start(offset) > end;
         }
         offset != end && self.log.segments().index_of(offset) != self.log.segments().index_of(end)
     }

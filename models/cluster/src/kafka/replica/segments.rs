@@ -118,6 +118,16 @@ impl Segments {
         }
     }
 
+    /// Returns whether the next batch begins a segment in any case.
+    pub(super) fn is_active_closed(&self) -> bool {
+        self.0.last().is_some_and(|active| active.is_closed)
+    }
+
+    /// Returns the base offset of the segment that contains `offset`.
+    pub(super) fn base_of(&self, offset: u64) -> Option<u64> {
+        self.0.get(self.index_of(offset)).map(|segment| segment.base_offset)
+    }
+
     /// Returns the base offset of the segment after the one that contains `offset`.
     pub(super) fn next_base(&self, offset: u64) -> Option<u64> {
         self.0.get(self.index_of(offset) + 1).map(|next| next.base_offset)

@@ -87,6 +87,11 @@ impl StoreView {
         self.topics.stages[partition] == Stage::Deleting
     }
 
+    /// Returns whether any topic of this name has been deleted.
+    pub(crate) fn was_deleted(&self, topic: Topic) -> bool {
+        self.topics.names.get(&topic).is_some_and(|name| name.was_deleted)
+    }
+
     /// Iterates over the indexes of the partitions for which [`Self::is_live`] is true.
     pub(crate) fn live_partitions(&self) -> impl Iterator<Item = usize> {
         (0..self.partitions.len()).filter(|partition| self.is_live(*partition))

@@ -89,7 +89,9 @@ impl Diagnosis<'_> {
                 chain.provided(premise, harm.chain())
             } else if let Some(chain) = self.isr_change(wait) {
                 chain
-            } else if let Some(chain) = self.unnoticed_lag(wait, follower).filter(|_| harm.is_outage()) {
+            } else if harm.is_outage()
+                && let Some(chain) = self.unnoticed_lag(wait, follower)
+            {
                 chain
             } else if harm.is_outage() {
                 let keeps_session = self.has_session(follower);

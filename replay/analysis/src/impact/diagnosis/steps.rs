@@ -74,6 +74,12 @@ impl Diagnosis<'_> {
     pub(in crate::impact) fn missing_replica(&self, id: TopicPartition) -> Option<Reason> {
         let state = self.state;
         let partition = state.partitions.get(&id)?;
+        if let Some(moving) = state.operations.metadata.assignment(id)
+            && let Some(&broker) = moving.adding.iter().find(|broker| moving.removing.contains(broker))
+        {
+            return Some(Reason::Operation(Obstacle::EndlessReassignment { partition: id, broker }));
+        }
+
         let is_serving = |replica: &ProcessId| partition.isr.contains(replica) && state.is_running(*replica);
         let is_complete = partition.replicas.iter().all(is_serving);
         let obstacle = self.without_leader(id).or_else(|| self.outside_isr(id, partition).filter(|_| !is_complete));

@@ -4,10 +4,13 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.checkpoint.OffsetCheckpointFile;
 
 /** A broker's log directory, which outlives its processes. */
 public record LogDirectory(Path path) {
@@ -41,6 +44,13 @@ public record LogDirectory(Path path) {
       }
       position += size;
     }
+  }
+
+  /** Replaces the checkpoint of the offsets from which the logs are recovered. */
+  public void setRecoveryPoints(Map<TopicPartition, Long> points) throws IOException {
+    Files.createDirectories(path);
+    File file = path.resolve("recovery-point-offset-checkpoint").toFile();
+    new OffsetCheckpointFile(file, null).write(points);
   }
 
   /** Deletes the directory with all its logs. */

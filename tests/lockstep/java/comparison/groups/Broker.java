@@ -135,7 +135,7 @@ final class Broker {
       }
       case "elected" ->
           kafka.service().onElection(partition, replicas.elect(partition, event.get("batches")));
-      case "loaded" -> replicas.finishLoad(partition);
+      case "loaded" -> finishLoad(partition);
       case "resigned" -> {
         JsonNode epoch = event.get("leader_epoch");
         kafka
@@ -160,20 +160,29 @@ final class Broker {
       adoptMemberId(event.get("id"), body, step);
     } else if (api.equals("ConsumerHeartbeat")) {
       consumers = groups.get(group).path("consumer").path("members");
-      if (holdsRecreatedTopic(group)) {
-        verdicts.end("after a topic was created again while a KIP-848 member held the old one");
-      }
     }
     answers.expect(event, api, send(api, group, body));
   }
 
-  /** The model's assignments have no topic ids, so it takes the two topics for one. */
+  private void finishLoad(int partition) {
+    replicas.finishLoad(partition);
+    kafka.runEvents();
+    for (var group : groups.properties()) {
+      String name = group.getKey();
+      if (kafka.service().partitionFor(name) == partition && holdsRecreatedTopic(name)) {
+        verdicts.end("after a KIP-848 group was loaded with an earlier topic of the same name");
+      }
+    }
+  }
+
+  /** The model's records have no topic ids, so its next coordinator takes two topics for one. */
   private boolean holdsRecreatedTopic(String name) {
     if (!(kafka.group(name) instanceof ConsumerGroup group)) {
       return false;
     }
     Set<Uuid> held = new HashSet<>();
     for (ConsumerGroupMember member : group.members().values()) {
+      held.addAll(group.targetAssignment(member.memberId()).partitions().keySet());
       held.addAll(member.assignedPartitions().keySet());
       held.addAll(member.partitionsPendingRevocation().keySet());
     }

@@ -127,13 +127,26 @@ final class Replicas implements OffsetsLogs.Storage {
                 "partition " + partition,
                 hasModelWritten(partition),
                 !log.fresh.isEmpty());
-            written.put(
-                new Place(partition, model.get("leader_epoch").asInt(), log.modelEnd),
-                List.copyOf(log.fresh));
-            log.ends.put(log.modelEnd, log.end);
-            log.modelEnd = model.get("end").asLong();
-            log.fresh.clear();
+            tie(partition, model, log);
           }
         });
+  }
+
+  private void tie(int partition, JsonNode model, Log log) {
+    int epoch = model.get("leader_epoch").asInt();
+    long modelEnd = model.get("end").asLong();
+    // Several timers can expire in one input. Their batches are replicated one by one.
+    boolean isOneToOne = log.fresh.size() == modelEnd - log.modelEnd;
+    long end = log.end - log.fresh.stream().mapToLong(RecordBatch::countOrNull).sum();
+
+    for (int index = 0; index < log.fresh.size(); index++) {
+      long baseOffset = log.modelEnd + (isOneToOne ? index : 0);
+      List<RecordBatch> batches = isOneToOne ? log.fresh.subList(index, index + 1) : log.fresh;
+      end += log.fresh.get(index).countOrNull();
+      written.put(new Place(partition, epoch, baseOffset), List.copyOf(batches));
+      log.ends.put(baseOffset, end);
+    }
+    log.modelEnd = modelEnd;
+    log.fresh.clear();
   }
 }

@@ -7,6 +7,9 @@ import faultline.adapter.replication.LogDirectory;
 import faultline.adapter.replication.Wire;
 import faultline.lockstep.Report;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.storage.internals.log.LogManager;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 
@@ -16,6 +19,7 @@ final class BrokerComparison {
   private final Checks checks;
   private final LogDirectory directory;
   private final JsonNode racks;
+  private final Map<TopicPartition, Long> tornAt = new HashMap<>();
   private long epoch;
   private boolean hasFailedDirectory;
 
@@ -111,8 +115,10 @@ final class BrokerComparison {
       case "torn" -> {
         checks.adopt("the end of a log after a power loss or a failed write");
         directory.tear(Wire.partitionOf(event), event.get("end").asLong());
+        tornAt.put(Wire.partitionOf(event), event.get("end").asLong());
       }
       case "loaded" -> {
+        adoptRecoveryPoints(event.get("recovery_points"));
         kafka =
             new Broker(event.get("broker").asInt(), epoch, event.get("config"), directory, clock);
         states = new ReplicaStates(kafka, checks);
@@ -121,6 +127,18 @@ final class BrokerComparison {
       }
       default -> checks.skipStep("the logs are not loaded");
     }
+  }
+
+  private void adoptRecoveryPoints(JsonNode pairs) throws IOException {
+    checks.adopt("the recovery points");
+    Map<TopicPartition, Long> points = new HashMap<>();
+    for (JsonNode pair : pairs) {
+      TopicPartition partition = Wire.partition(pair.get(0));
+      long end = tornAt.getOrDefault(partition, Long.MAX_VALUE);
+      points.put(partition, Math.min(pair.get(1).asLong(), end));
+    }
+    directory.setRecoveryPoints(points);
+    tornAt.clear();
   }
 
   private void onEvent(JsonNode event) throws Exception {

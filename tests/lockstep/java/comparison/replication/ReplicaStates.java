@@ -79,13 +79,16 @@ final class ReplicaStates {
     hasNewMetadata = true;
   }
 
-  void compare(JsonNode line) {
+  void compare(JsonNode line) throws IOException {
     for (JsonNode id : line.path("gone")) {
       update(Wire.partition(id), ABSENT);
     }
     for (JsonNode replica : line.path("changed")) {
       TopicPartition id = Wire.partitionOf(replica);
       update(id, ofModel(replica));
+      if (replica.has("is_segment_closed")) {
+        closeSegment(kafka.partition(id));
+      }
       if (replica.has("is_throttled")) {
         throttled.add(id);
       } else {
@@ -108,6 +111,14 @@ final class ReplicaStates {
     hasNewMetadata = false;
     fetchedPartitions = kafka.fetchedPartitions();
     compareAcknowledgements();
+  }
+
+  /** A rejected batch can end a segment, and Kafka is given no rejected transactional batches. */
+  private void closeSegment(Partition partition) throws IOException {
+    if (partition != null && partition.localLogOrException().activeSegment().size() > 0) {
+      checks.adopt("a rejected transactional batch ends a segment");
+      partition.localLogOrException().roll();
+    }
   }
 
   private void update(TopicPartition id, State model) {

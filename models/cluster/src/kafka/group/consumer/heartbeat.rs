@@ -61,7 +61,11 @@ impl GroupCoordinator {
             });
         }
 
+        let predecessor = holder_of_instance(&state, request);
         let before = admit(host.ctx, &mut state, request, refuses_zero)?;
+        if let Some(predecessor) = predecessor {
+            group.topic_ids.on_replaced(predecessor, id);
+        }
         let mut member = before.clone().unwrap_or_default();
         member.instance = if request.instance.is_none() { member.instance } else { request.instance };
         member.rebalance_timeout = request.rebalance_timeout.unwrap_or(member.rebalance_timeout);
@@ -74,18 +78,21 @@ impl GroupCoordinator {
         let is_recent = group.assigned_at.is_some_and(|at| millis(host.ctx.wall) < millis(at + ASSIGNMENT_INTERVAL));
         if state.epoch > state.target_epoch && !(rules.batches_assignments && is_recent) {
             target::update_target(&mut state, host.cache);
+            group.topic_ids.on_target(&state, host.cache);
             group.assigned_at = Some(host.ctx.wall);
         }
         // The target may be older than the subscription or the metadata (`CurrentAssignmentBuilder.subscribedTopicIds`).
         let is_assignable =
-            |topic| !filters_target || member.topics.contains(&topic) && host.cache.topic_id(topic).is_some();
+            |topic| !filters_target || member.topics.contains(&topic) && group.topic_ids.is_current(topic, host.cache);
+        let is_outdated = |holder, topic| group.topic_ids.is_outdated(holder, topic);
         if let Some(next) =
-            reconcile::step(&state, id, request.owned.as_deref(), rules.supported_version, is_assignable)
+            reconcile::step(&state, id, request.owned.as_deref(), rules.supported_version, is_assignable, is_outdated)
         {
             if next.state == MemberState::UnrevokedPartitions {
                 group.revocations.insert(id, now + next.rebalance_timeout);
             } else {
                 group.revocations.remove(&id);
+                group.topic_ids.on_revoked(id);
             }
             state.members.insert(id, next.clone());
             member = next;

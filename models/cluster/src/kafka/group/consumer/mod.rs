@@ -7,6 +7,7 @@
 mod heartbeat;
 mod reconcile;
 mod target;
+mod topic_ids;
 
 use std::sync::Arc;
 
@@ -17,10 +18,12 @@ use faultline_types::kafka::group::events::MembershipEvent;
 use faultline_types::observation::{GroupState, Observation, RemovalReason};
 use faultline_types::time::{Instant, Span};
 
+use self::topic_ids::TopicIds;
 use super::messages::{CoordinatorRecord, Membership, Position, StoredGroup, StoredMember, Subscription};
 use super::runtime::{NO_CLIENT, Reply, Runtime};
 use super::{GroupCoordinator, Host, Pending, observe_membership, observe_state};
 use crate::kafka::config::BrokerConfig;
+use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::ErrorCode;
 
 /// The time after which `CoordinatorTimer` repeats an operation that has failed.
@@ -41,13 +44,22 @@ pub(super) struct ConsumerGroup {
     assigned_at: Option<Instant>,
     /// The last epoch whose assignment is complete and committed.
     settled: i32,
+    topic_ids: TopicIds,
 }
 
 impl ConsumerGroup {
     fn new(state: Arc<ConsumerGroupState>) -> Self {
         let settled = if state.state() == GroupState::Stable { state.epoch } else { 0 };
         let (sessions, revocations) = Default::default();
-        Self { state, is_unwritten: false, sessions, revocations, assigned_at: None, settled }
+        Self {
+            state,
+            is_unwritten: false,
+            sessions,
+            revocations,
+            assigned_at: None,
+            settled,
+            topic_ids: TopicIds::default(),
+        }
     }
 
     /// Restores a group from its record. All timers start again (`GroupMetadataManager.onLoaded`).
@@ -55,12 +67,14 @@ impl ConsumerGroup {
         state: Arc<ConsumerGroupState>,
         assigned_at: Option<Instant>,
         config: &BrokerConfig,
-        now: Instant,
+        host: &Host<'_, '_>,
     ) -> Self {
+        let now = host.ctx.now;
+        let topic_ids = TopicIds::current(&state, host.cache);
         let sessions = state.members.keys().map(|id| (*id, now + session_timeout(config))).collect();
         let revoking = state.members.iter().filter(|(_, member)| member.state == MemberState::UnrevokedPartitions);
         let revocations = revoking.map(|(id, member)| (*id, now + member.rebalance_timeout)).collect();
-        Self { sessions, revocations, assigned_at, ..Self::new(state) }
+        Self { sessions, revocations, assigned_at, topic_ids, ..Self::new(state) }
     }
 
     /// Returns the earliest deadline of any member.
@@ -78,12 +92,15 @@ impl ConsumerGroup {
         sender: &Membership,
         offsets: &[(TopicPartition, Position)],
         runtime: Option<&Runtime>,
+        cache: &MetadataCache,
     ) -> Result<(), ErrorCode> {
         let member = self.state.members.get(&sender.member).ok_or(ErrorCode::UnknownMemberId)?;
         let epoch = sender.generation;
         let by_partition = runtime.is_some_and(|runtime| runtime.rules.commits_by_partition_epoch);
         let has_held = |(partition, _): &(TopicPartition, Position)| {
-            member.held().any(|(held, since)| held == *partition && since <= epoch)
+            self.topic_ids.is_current(partition.topic, cache)
+                && !self.topic_ids.is_outdated(sender.member, partition.topic)
+                && member.held().any(|(held, since)| held == *partition && since <= epoch)
         };
         if epoch == member.epoch || by_partition && epoch < member.epoch && offsets.iter().all(has_held) {
             Ok(())
@@ -153,6 +170,7 @@ impl GroupCoordinator {
         let Some(group) = self.groups.get_mut(name).and_then(|group| group.consumer.as_mut()) else { return };
         let mut state = ConsumerGroupState::clone(&group.state);
         if state.members.remove(&id).is_some() {
+            group.topic_ids.on_revoked(id);
             host.ctx.observe(Observation::MemberRemoved {
                 group: name.clone(),
                 member: id,

@@ -7,7 +7,7 @@ use faultline_types::time::{Instant, Span};
 use crate::kafka::wall_clock::WallClock;
 use crate::messages::Ctx;
 
-/// Longest sleep while the clock is behind a time that it has shown. Kafka's timers then stand still, and the thread
+/// Longest sleep while the clock is behind a time that it has shown. Kafka's timers are then frozen, and the thread
 /// wakes whenever their remaining time has passed, which is about a second with the default timeouts.
 const MAX_SLEEP_WHILE_BEHIND: Span = Span::from_secs(1);
 

@@ -3,6 +3,7 @@
 
 mod clean;
 mod compacted;
+mod snapshots;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -188,21 +189,16 @@ impl Log {
         let bytes =
             (keep..content.batches.end()).map(|index| u64::from(content.size(content.batches.header(index)))).sum();
         content.batches.truncate(keep);
-        content.producers = content.batches.producers();
         content.epochs.truncate_from_end(self.log_end);
         content.segments.cut(bytes, self.log_end);
         let active = content.remaining(content.segments.active_base().max(self.log_start), self.log_end);
         if let Some(largest) = active.map(|batch| batch.timestamp).max() {
             content.segments.set_largest_timestamp(largest);
         }
-        // `UnifiedLog.rebuildProducerState` replays the log from the last snapshot, and then takes another.
-        content.snapshots.retain(|offset| *offset <= self.log_end);
-        self.settled = content.snapshots.last().copied().unwrap_or(0).max(content.segments.active_base());
-        content.producers.reload_from_snapshot(self.settled);
-        content.snapshots.push(self.log_end);
         if let Some(compaction) = &mut content.compaction {
             compaction.truncate(self.log_end, content.segments.active_base());
         }
+        self.rebuild_producers();
         self.synced = self.synced.min(self.log_end);
         self.high_watermark = self.high_watermark.min(self.log_end);
         self.generation += 1;
@@ -214,14 +210,6 @@ impl Log {
     /// Makes the next batch begin a segment.
     pub(super) fn close_segment(&mut self) {
         Shared::make_mut(&mut self.content).segments.close_active();
-    }
-
-    /// Reloads the producer state at start-up. Both a clean shutdown and recovery end with a snapshot at the LEO.
-    pub(super) fn reload_producers(&mut self) {
-        let content = Shared::make_mut(&mut self.content);
-        content.snapshots = vec![self.log_end];
-        content.producers.reload_from_snapshot(self.log_end);
-        self.settled = self.log_end;
     }
 
     /// Deletes all records and restarts the log at `start` (`truncateFullyAndStartAt`). Returns the bytes freed.
@@ -288,6 +276,14 @@ impl Log {
         let mut headers = (self.index_of(self.log_start())..batches.end()).map(|index| batches.header(index));
         let found = headers.find(|header| header.timestamp >= timestamp)?;
         self.read(found.base_offset, self.high_watermark(), 0, true).pop()
+    }
+
+    /// Returns the base offset of the batch that contains `offset`, or the LEO.
+    pub(super) fn batch_start(&self, offset: u64) -> u64 {
+        if offset >= self.log_end {
+            return self.log_end;
+        }
+        self.content.batches.header(self.index_of(offset)).base_offset
     }
 
     /// Returns whether any batch from `from` onwards ends at or before `end`.
