@@ -40,6 +40,8 @@ struct Content {
     producers: ProducerStates,
     /// Offsets of the producer snapshots that loading and truncation took. Each segment also begins with one.
     snapshots: Vec<u64>,
+    /// The log start offset at the last load or truncation, which deleted the snapshots up to there.
+    snapshots_deleted_to: u64,
     /// Set once the log has a key or has been cleaned.
     compaction: Option<Box<Compaction>>,
 }
@@ -169,6 +171,13 @@ impl Log {
     /// Truncates the log to `to`, or to the start of the batch that contains it, and adjusts the high watermark, epochs
     /// and producer state. Returns the bytes removed, or `None` if there was nothing to remove.
     pub(super) fn truncate(&mut self, to: u64) -> Option<u64> {
+        let bytes = self.remove_tail(to)?;
+        self.reload_after_truncation();
+        Some(bytes)
+    }
+
+    /// Like [`Self::truncate`], but leaves the producer snapshots alone, as a power loss does.
+    fn remove_tail(&mut self, to: u64) -> Option<u64> {
         // An epoch without records is removed from the cache even if no records are truncated
         // (`UnifiedLog.truncateTo`).
         let end = to.min(self.log_end);
@@ -189,6 +198,7 @@ impl Log {
         let bytes =
             (keep..content.batches.end()).map(|index| u64::from(content.size(content.batches.header(index)))).sum();
         content.batches.truncate(keep);
+        content.producers = content.batches.producers();
         content.epochs.truncate_from_end(self.log_end);
         content.segments.cut(bytes, self.log_end);
         let active = content.remaining(content.segments.active_base().max(self.log_start), self.log_end);
@@ -198,7 +208,6 @@ impl Log {
         if let Some(compaction) = &mut content.compaction {
             compaction.truncate(self.log_end, content.segments.active_base());
         }
-        self.rebuild_producers();
         self.synced = self.synced.min(self.log_end);
         self.high_watermark = self.high_watermark.min(self.log_end);
         self.generation += 1;
@@ -336,7 +345,7 @@ impl Log {
             assert!(survivors <= unsynced, "a power loss adds no batch");
             if survivors < unsynced {
                 let cut_at = self.content.batches.header(first_unsynced + survivors).base_offset;
-                let bytes = self.truncate(cut_at.max(self.log_start)).unwrap_or(0);
+                let bytes = self.remove_tail(cut_at.max(self.log_start)).unwrap_or(0);
                 let already = self.lost.map_or(0, |lost| lost.bytes);
                 let (log_end, high_watermark) = self.lost.map_or(before, |lost| (lost.log_end, lost.high_watermark));
                 self.lost = Some(LostTail { log_end, high_watermark, bytes: bytes + already });

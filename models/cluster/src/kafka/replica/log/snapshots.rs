@@ -9,38 +9,42 @@ use triomphe::Arc as Shared;
 use super::Log;
 
 impl Log {
-    /// Rebuilds the producer state after a truncation, and takes a snapshot.
-    pub(super) fn rebuild_producers(&mut self) {
+    /// Reloads the producer state after a truncation, and takes a snapshot.
+    pub(super) fn reload_after_truncation(&mut self) {
         let content = Shared::make_mut(&mut self.content);
         content.snapshots.retain(|offset| *offset <= self.log_end);
-        self.settled = content.snapshots.last().copied().unwrap_or(0).max(content.segments.active_base());
-        if self.settled <= self.log_start {
-            content.batches.forget_producers_below(self.log_start);
-        }
-
-        content.producers = content.batches.producers();
-        content.producers.reload_from_snapshot(self.settled);
+        let last = content.snapshots.last().copied().unwrap_or(0).max(content.segments.active_base());
         content.snapshots.push(self.log_end);
+        self.load_snapshot(last);
     }
 
     /// Replays whole segments, from the one that contains `recovery_point` (`LogLoader.recoverSegment`).
     pub(in crate::kafka::replica) fn recover_producers(&mut self, recovery_point: u64) {
-        let first = self.segments().base_of(recovery_point.max(self.log_start));
-        if let Some(base_offset) = first.filter(|base_offset| *base_offset <= self.log_start) {
+        // Recovery takes the log start from a checkpoint, which omits a log that starts with its first segment.
+        let is_checkpointed = self.segments().base_of(0).is_some_and(|first| first < self.log_start);
+        let deleted_to = if is_checkpointed { self.log_start } else { self.content.snapshots_deleted_to };
+        if let Some(base_offset) = self.segments().base_of(recovery_point.max(deleted_to))
+            && base_offset <= deleted_to
+        {
             self.forget_producers_below(base_offset);
         }
     }
 
     /// Reloads the producer state at start-up. Both a clean shutdown and recovery end with a snapshot at the LEO.
     pub(in crate::kafka::replica) fn reload_producers(&mut self) {
-        if self.log_end == self.log_start {
+        Shared::make_mut(&mut self.content).snapshots = vec![self.log_end];
+        self.load_snapshot(self.log_end);
+    }
+
+    fn load_snapshot(&mut self, offset: u64) {
+        if offset <= self.log_start {
             self.forget_producers_below(self.log_start);
         }
 
         let content = Shared::make_mut(&mut self.content);
-        content.snapshots = vec![self.log_end];
-        content.producers.reload_from_snapshot(self.log_end);
-        self.settled = self.log_end;
+        content.snapshots_deleted_to = self.log_start;
+        content.producers.reload_from_snapshot(offset);
+        self.settled = offset;
     }
 
     fn forget_producers_below(&mut self, offset: u64) {
