@@ -84,6 +84,12 @@ public record Apis(Broker broker) {
     return results.get(id.topicPartition());
   }
 
+  /** Lets a leader check its high watermark, as it does after a duplicate batch. */
+  public void appendNothing(TopicPartition partition) {
+    TopicIdPartition id = broker.replicas.topicIdPartition(partition);
+    append(Map.of(id, MemoryRecords.EMPTY), 1, 0, AppendOrigin.CLIENT, results -> {});
+  }
+
   private void append(
       Map<TopicIdPartition, MemoryRecords> batches,
       int acks,

@@ -138,9 +138,10 @@ final class ServedRequests {
     connection.isPaced = true;
   }
 
-  /** Checks a partition's delayed fetches after a transactional retry, which appends nothing. */
+  /** Repeats the effects of a transactional retry, which appends nothing. */
   void onAcknowledged(JsonNode event) {
     if (step.at("/events/0/body/api").asText().equals("transactional_produce")) {
+      apis.appendNothing(Wire.partitionOf(event));
       kafka.delayedFetches.checkAndComplete(
           new TopicPartitionOperationKey(Wire.partitionOf(event)));
     }
