@@ -59,7 +59,9 @@ fn a_mirror_at_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
     });
     assert_eq!(failures(&finished), Vec::<String>::new());
     let after = |at: Instant| (at.max(finished.start) - finished.start).as_ms();
-    let [(_, 1, false), (dropped, 0, false), (rejoined, 0, true), (again, 1, false)] = task_changes[..] else {
+    // When the delay ends, the worker first has to rejoin.
+    let [(_, 1, false), (dropped, 0, false), (rejoined, 0, true), (_, 0, false), (again, 1, false)] = task_changes[..]
+    else {
         panic!("{task_changes:?}")
     };
     // The cut lasts from 30 to 60 s. Measured: tasks were dropped 13.1 to 14.7 s after it began; the worker rejoined 13

@@ -64,7 +64,7 @@ pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, Proces
 pub use coverage::Coverage;
 pub use family::Family;
 pub use format::moment;
-pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo, waive_catch_up};
+pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo, tolerate_errors, waive_catch_up};
 pub use not_checked::NOT_CHECKED;
 pub use recovery::survivors::{Assessment, Damage, Impairment, Survivors};
 pub use service::ServiceLevels;

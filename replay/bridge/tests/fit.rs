@@ -121,6 +121,7 @@ fn an_observer_that_the_scenario_lacks_polls_the_servers() {
 fn measurements_replace_the_assumptions_and_the_rest_is_named() {
     let round_trips = [("broker1".to_owned(), Span::from_us(4_040)), ("broker2".to_owned(), Span::from_us(200))];
     let measurements = Measurements {
+        worker_start_ups: Vec::new(),
         round_trips: BTreeMap::from([(HostId(9), round_trips.into())]),
         sessions_ms: BTreeMap::from([("zk1".to_owned(), (6_000, 60_000))]),
         start_ups: vec![Span::from_ms(6_140), Span::from_ms(4_000)],
@@ -136,4 +137,13 @@ fn measurements_replace_the_assumptions_and_the_rest_is_named() {
     let lines = Measurements::default().apply(&mut assumed);
     assert!(lines.len() == 3 && lines.iter().all(|line| line.starts_with("not measured: ")), "{lines:?}");
     assert_eq!(assumed, scenario(""));
+}
+
+#[test]
+fn a_mirror_gets_the_mean_start_up_of_its_workers() {
+    let mut scenario = faultline_scenario::library::find("mirror-wan-cut").unwrap().scenario().unwrap();
+    let worker_start_ups = vec![vec![Span::from_secs(14), Span::from_secs(18)]];
+    let lines = Measurements { worker_start_ups, ..Measurements::default() }.apply(&mut scenario);
+    assert_eq!(scenario.mirrors[0].config.connect.deployment_start_up_ms, 16_000);
+    assert!(lines.last().unwrap().ends_with("starts in 16 s"), "{lines:?}");
 }

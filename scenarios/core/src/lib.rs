@@ -45,6 +45,7 @@ pub mod schedule;
 pub mod schema;
 mod seeds;
 pub mod settings;
+pub mod standby;
 pub mod start;
 pub mod strict_isr;
 pub mod swarm;

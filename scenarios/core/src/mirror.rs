@@ -3,13 +3,16 @@
 use std::collections::BTreeSet;
 
 use faultline_types::id::{ClusterId, Group, HostId, MirrorTopic, Topic, TopicPartition};
-use faultline_types::kafka::connect::{DeploymentContext, MirrorConfig};
+use faultline_types::kafka::connect::{DeploymentContext, MirrorConfig, SyncLocation, has_source_worker, selection};
 use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
 use crate::applications::named_groups;
 use crate::scenario::Scenario;
+
+/// Maximum number of workers per flow.
+pub const MAX_WORKERS: usize = 100;
 
 /// A MirrorMaker 2 flow, which replicates topics from one cluster to another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,6 +48,20 @@ impl Mirror {
     }
 }
 
+/// Returns a test of whether a flow mirrors the source topic with a name.
+pub fn selector<'a>(scenario: &'a Scenario, mirror: &'a Mirror) -> impl Fn(&str) -> bool + 'a {
+    let release = scenario.client_release_of_mirror(mirror);
+    let target = scenario.name_of_cluster(mirror.to).unwrap_or_default();
+    move |topic| selection::is_mirrored(&mirror.config.connect, release, target, topic)
+}
+
+/// Returns the cluster that holds a flow's offset syncs, and their topic.
+pub fn offset_syncs(mirror: &Mirror) -> (ClusterId, Topic) {
+    let is_at_target = mirror.config.connect.offset_syncs_topic_location == SyncLocation::Target;
+    let (holder, other) = if is_at_target { (mirror.to, mirror.from) } else { (mirror.from, mirror.to) };
+    (holder, Topic::of_mirror(MirrorTopic::OffsetSyncs, other))
+}
+
 impl Scenario {
     /// Returns the release of a flow's clients: the configured one, or else the target cluster's. `None` means 3.6 or
     /// older.
@@ -53,7 +70,7 @@ impl Scenario {
     }
 
     fn client_release(&self, cluster: ClusterId) -> Option<KraftRelease> {
-        let kafka = self.seen_from(cluster).cluster.kafka;
+        let kafka = &self.cluster_with_id(cluster).kafka;
         if kafka.is_kraft() { Some(kafka.kraft_release()) } else { KraftRelease::parse(&kafka.version).ok() }
     }
 
@@ -68,7 +85,7 @@ impl Scenario {
         let is_opposite = |other: &Mirror| (other.from, other.to) == (mirror.to, mirror.from) && !other.stands_by;
         let read = || {
             let all = source.workload.all_partitions().chain(source.copies_to_read());
-            all.filter(|partition| source.is_copied(partition.topic, mirror)).collect()
+            all.filter(|partition| source.passes_filters(partition.topic, mirror)).collect()
         };
         DeploymentContext {
             has_opposite_flow: self.mirrors.iter().any(is_opposite),
@@ -85,8 +102,7 @@ impl Scenario {
     /// Returns a flow's source partitions and their remote partitions, both in ascending order.
     pub fn mirrored(&self, mirror: &Mirror) -> (Vec<TopicPartition>, Vec<TopicPartition>) {
         let source = self.seen_from(mirror.from);
-        let is_copied = |partition: &TopicPartition| source.is_copied(partition.topic, mirror);
-        let partitions: Vec<TopicPartition> = source.workload.all_partitions().filter(is_copied).collect();
+        let partitions: Vec<TopicPartition> = source.workload.partitions_in(&source.topics_copied_by(mirror)).collect();
         let copy = |partition: &TopicPartition| {
             let policy = mirror.config.connect.replication_policy_class;
             Some(TopicPartition { topic: policy.copy_of(partition.topic, mirror.from)?, ..*partition })
@@ -95,8 +111,14 @@ impl Scenario {
         (partitions, copies)
     }
 
+    /// Returns the topics of the current cluster's workload that a flow mirrors.
+    fn topics_copied_by(&self, mirror: &Mirror) -> Vec<Topic> {
+        let is_mirrored = selector(self, mirror);
+        self.workload.all_topics().filter(|topic| is_mirrored(&self.workload.topic_name(*topic))).collect()
+    }
+
     /// Returns whether a flow's topic filters select a topic of the current cluster, by the name that users know.
-    fn is_copied(&self, topic: Topic, mirror: &Mirror) -> bool {
+    fn passes_filters(&self, topic: Topic, mirror: &Mirror) -> bool {
         let origin = topic.source().and_then(|id| self.others.iter().find(|other| other.id == id));
         let remote = origin.and_then(|it| Some(format!("{}.{}", it.name, it.workload.spec(topic.original())?.name)));
         mirror.config.connect.copies(&remote.unwrap_or_else(|| self.workload.topic_name(topic)))
@@ -135,41 +157,48 @@ impl Scenario {
     /// Returns (topic, partitions, replication factor) for each topic that mirrors create in the current cluster,
     /// including their internal topics.
     pub fn topics_of_mirrors(&self) -> Vec<(Topic, u16, u16)> {
-        let brokers = u16::try_from(self.cluster.kafka.initial_brokers().count()).unwrap_or(u16::MAX);
-        let factor = INTERNAL_TOPIC_FACTOR.min(brokers);
-        let out_of = || self.mirrors.iter().filter(|mirror| mirror.from == self.cluster_id);
-        let syncs = out_of().map(|mirror| (Topic::of_mirror(MirrorTopic::OffsetSyncs, mirror.to), 1, factor));
-        let beats = out_of().any(|mirror| mirror.config.connect.emit_heartbeats_enabled);
-        let heartbeats = beats.then_some((Topic::HEARTBEATS, 1, factor));
-        let into = self.mirrors.iter().filter(|mirror| mirror.to == self.cluster_id);
-        let of = |mirror: &Mirror| {
-            let source = self.seen_from(mirror.from);
-            let workload = &source.workload;
-            let policy = mirror.config.connect.replication_policy_class;
-            let from = mirror.from;
-            let factor = mirror.config.connect.replication_factor.min(brokers);
-            let copies = workload
-                .all_topics()
-                .filter(|topic| source.is_copied(*topic, mirror))
-                .filter_map(move |topic| Some((policy.copy_of(topic, from)?, workload.partitions_of(topic), factor)))
-                .filter(|(copy, ..)| !self.has_topic(*copy));
-            // The checkpoints topic has one partition per consumer group.
-            let groups = workload.groups().len().max(self.groups_of_mirror(mirror).len());
-            let groups = u16::try_from(groups).unwrap_or(u16::MAX).max(1);
-            let own = [(MirrorTopic::Offsets, 1), (MirrorTopic::Checkpoints, groups)];
-            let own = own.map(|(purpose, partitions)| {
-                (Topic::of_mirror(purpose, from), partitions, INTERNAL_TOPIC_FACTOR.min(brokers))
-            });
-            let heartbeats = mirror.config.connect.copies_heartbeats();
-            let heartbeats = heartbeats.then(|| (Topic::of_mirror(MirrorTopic::Heartbeats, from), 1, factor));
-            copies.chain(own).chain(heartbeats).collect::<Vec<_>>()
-        };
+        let mut topics = Vec::new();
+        for mirror in self.mirrors.iter().filter(|mirror| mirror.to == self.cluster_id) {
+            topics.extend(self.topics_at_target(mirror));
+        }
+        for mirror in &self.mirrors {
+            let connect = &mirror.config.connect;
+            let (holder, syncs) = offset_syncs(mirror);
+            if holder == self.cluster_id {
+                topics.push((syncs, 1, connect.offset_syncs_topic_replication_factor));
+            }
+            if mirror.from == self.cluster_id && has_source_worker(connect) {
+                topics.push((Topic::HEARTBEATS, 1, connect.heartbeats_topic_replication_factor));
+            }
+        }
+
         // Several mirrors may copy into one topic.
         let mut known = BTreeSet::new();
-        into.flat_map(of).chain(syncs).chain(heartbeats).filter(|(topic, ..)| known.insert(*topic)).collect()
+        topics.retain(|(topic, ..)| known.insert(*topic));
+        let brokers = u16::try_from(self.cluster.kafka.initial_brokers().count()).unwrap_or(u16::MAX);
+        topics.into_iter().map(|(topic, partitions, factor)| (topic, partitions, factor.min(brokers))).collect()
+    }
+
+    fn topics_at_target(&self, mirror: &Mirror) -> Vec<(Topic, u16, u16)> {
+        let (source, connect) = (self.seen_from(mirror.from), &mirror.config.connect);
+        let mut topics = Vec::new();
+        for topic in source.topics_copied_by(mirror) {
+            if let Some(copy) = connect.replication_policy_class.copy_of(topic, mirror.from)
+                && !self.has_topic(copy)
+            {
+                topics.push((copy, source.workload.partitions_of(topic), connect.replication_factor));
+            }
+        }
+
+        // The checkpoints topic has one partition per consumer group.
+        let groups = source.workload.groups().len().max(self.groups_of_mirror(mirror).len());
+        let groups = u16::try_from(groups).unwrap_or(u16::MAX).max(1);
+        let own = |purpose| Topic::of_mirror(purpose, mirror.from);
+        topics.push((own(MirrorTopic::Offsets), 1, connect.offset_storage_replication_factor));
+        topics.push((own(MirrorTopic::Checkpoints), groups, connect.checkpoints_topic_replication_factor));
+        if connect.copies_heartbeats() {
+            topics.push((own(MirrorTopic::Heartbeats), 1, connect.replication_factor));
+        }
+        topics
     }
 }
-
-/// Default replication factor of MirrorMaker's internal topics: `offset.storage.replication.factor`, and
-/// `offset-syncs.`, `checkpoints.` and `heartbeats.topic.replication.factor`.
-const INTERNAL_TOPIC_FACTOR: u16 = 3;

@@ -99,13 +99,20 @@ pub(super) fn read(
     let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
     let mut read = if has(strimzi::is_kafka) {
         let groups = strimzi::read(&documents, fields, findings);
-        Read { groups, replicators: strimzi::replicators(&documents, fields), ..Read::default() }
-    } else if has(strimzi::is_replicator) {
+        Read {
+            groups,
+            replicators: crate::mirror_maker::strimzi::read(&documents, fields, findings),
+            ..Read::default()
+        }
+    } else if has(crate::mirror_maker::strimzi::is_its) {
         let specified = |replicator: Replicator| {
             if let Replicator::Found(source) = replicator { Replicator::Specified(source) } else { replicator }
         };
         Read {
-            replicators: strimzi::replicators(&documents, fields).into_iter().map(specified).collect(),
+            replicators: crate::mirror_maker::strimzi::read(&documents, fields, findings)
+                .into_iter()
+                .map(specified)
+                .collect(),
             ..Read::default()
         }
     } else if has(confluent::is_its) {

@@ -101,6 +101,7 @@ pub use evidence::Import;
 use findings::{Findings, Note, NoteKind, Place};
 pub use helm::{ChartKeys, chart_keys};
 pub use imported::{Assumption, ImportError, ImportedCluster, NotModelled, NotSimulatedAt};
+pub use mirror_maker::MIRRORS_NOTHING;
 pub use reassignment::{apply_reassignment, is_reassignment};
 pub use remarks::{Remark, RemarkKind};
 pub use several::{File, Files, Imported, clusters, into_scenario, live_cluster};

@@ -32,7 +32,7 @@ fn the_file_alone_is_enough() {
     let reported = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
     reported("mirroring everything");
     reported("MirrorMaker runs in b, next to cluster b");
-    reported("Ignored (not simulated): config.storage.replication.factor");
+    assert_eq!(scenario.not_simulated[0].setting, "config.storage.replication.factor");
 }
 
 #[test]
@@ -116,7 +116,8 @@ const FLOW: &str = "clusters = A, B\nA.bootstrap.servers = a1:9092,a2:9092,a3:90
 /// The options of the first flow that differ from their defaults, and the warnings.
 fn with_lines(lines: &str) -> (Vec<String>, Vec<String>) {
     let (scenario, mut remarks) = read(&format!("{FLOW}{lines}\n"), &[]).unwrap();
-    let defaults = MirrorConfig::table();
+    let mut defaults = MirrorConfig::table();
+    defaults.push(("deployment.start.up.ms".to_owned(), "15000".to_owned()));
     let changed = scenario.mirrors[0].config.values().into_iter().filter(|value| !defaults.contains(value));
     remarks.retain(|remark| remark.starts_with("warning:"));
     (changed.map(|(name, value)| format!("{name}={value}")).collect(), remarks)
@@ -126,6 +127,11 @@ fn with_lines(lines: &str) -> (Vec<String>, Vec<String>) {
 fn lines_that_reach_their_reader_are_applied() {
     for (lines, expected) in [
         ("B.offset.flush.interval.ms = 5000", &["offset.flush.interval.ms=5000"][..]),
+        ("errors.tolerance = all", &["errors.tolerance=all"]),
+        ("emit.checkpoints.interval.seconds = -1", &["emit.checkpoints.enabled=false"]),
+        ("replication.factor = -1", &["replication.factor=3"]),
+        ("tasks.max = 100", &["tasks.max=64"]),
+        ("groups.blacklist = billing", &["groups.exclude=billing"]),
         // The worker that writes heartbeats keeps its default.
         (
             "B.scheduled.rebalance.max.delay.ms = 1000",
@@ -144,7 +150,7 @@ fn lines_that_reach_their_reader_are_applied() {
         ),
         ("A->B.offset.lag.max = 7\noffset.lag.max = 8", &["offset.lag.max=7"]),
         ("B->A.emit.heartbeats.enabled = false", &["emit.heartbeats.enabled=false"]),
-        ("refresh.groups.interval.seconds = -1", &["refresh.groups.interval.seconds=-1"]),
+        ("refresh.groups.interval.seconds = -1", &["refresh.groups.enabled=false"]),
         ("B.offset.flush.interval.ms = ${FLUSH}", &[]),
         (
             "B->A.tasks.max = 9\nsecurity.protocol = SSL\nA.producer.security.protocol = SSL\nconsumer.poll.timeout.ms = 5",
@@ -209,4 +215,10 @@ fn min_insync_replicas_above_the_replication_factor_is_refused_only_before_3_7()
     let (scenario, _) = import("3.7.0").unwrap();
     assert_eq!(scenario.mirrors[0].config.producer.retry_backoff_max_ms, Some(1_000));
     assert!(scenario.round_trips(), "{}", scenario.to_yaml());
+}
+
+#[test]
+fn a_custom_replication_policy_is_reported_as_not_simulated() {
+    let (scenario, _) = read(&format!("{FLOW}replication.policy.class = com.example.Policy\n"), &[]).unwrap();
+    assert_eq!(scenario.not_simulated[0].setting, "replication.policy.class");
 }

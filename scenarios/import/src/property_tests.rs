@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use faultline_scenario::NotSimulated;
 use faultline_types::id::Topic;
 use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::connect::MirrorConfig;
 use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::kraft::config::QuorumConfig;
+use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::options::OptionError;
 
 use crate::{Findings, Place, accepted};
@@ -62,6 +64,30 @@ fn every_property_of_kafka_is_simulated_or_harmless_or_reported() {
         }
     }
     assert_eq!(unclassified, [""; 0], "add each to `not_simulated/features.rs` or to `harmless.txt`");
+    assert_eq!(unused, BTreeSet::new(), "Kafka does not define these");
+}
+
+#[test]
+fn every_property_of_mirror_maker_has_its_default_or_is_harmless_or_reported() {
+    let harmless = BTreeSet::from_iter(lines(include_str!("../../../tests/kafka-tables/mirror-harmless.txt")));
+    let mut unused = harmless.clone();
+    let mut wrong = BTreeSet::new();
+    for line in lines(include_str!("../../../tests/kafka-tables/mirror-keys.tsv")) {
+        let [_, name, default, releases] = line.split('\t').collect::<Vec<_>>()[..] else { panic!("{line}") };
+        let listed = harmless.iter().find(|entry| **entry == name || entry.ends_with('.') && name.starts_with(**entry));
+        for release in releases.split(' ') {
+            let config = MirrorConfig::of_release(Some(KraftRelease::parse(&format!("{release}.0")).unwrap()));
+            match (config.connect.values().iter().find(|(option, _)| *option == name), listed) {
+                (Some((_, value)), None)
+                    if default.ends_with(&value.replace(' ', "")) && default.contains(".mirror.") => {}
+                (Some((_, value)), None) if value.replace(' ', "") == default => {}
+                (None, Some(entry)) => _ = unused.remove(entry),
+                (None, None) if NotSimulated::feature_of(name).is_some() => {}
+                (simulated, _) => _ = wrong.insert(format!("{name}={default}: simulated as {simulated:?}")),
+            }
+        }
+    }
+    assert_eq!(wrong, BTreeSet::new(), "simulate or report each, or add it to `mirror-harmless.txt`");
     assert_eq!(unused, BTreeSet::new(), "Kafka does not define these");
 }
 

@@ -345,7 +345,8 @@ fn assemble(
 /// # Errors
 /// The MirrorMaker file requests a flow that cannot work, or a cluster cannot hold its topics.
 pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<ImportError>> {
-    let Imported { clusters, notes: all_notes, mut evidence, called, mut topics, flows, copies, between } = imported;
+    let Imported { clusters, notes: mut all_notes, mut evidence, called, mut topics, flows, copies, between } =
+        imported;
     evidence.resize_with(clusters.len(), Evidence::default);
     let listeners = evidence.iter().map(|it| it.listeners.clone()).collect();
     let mut censuses = Vec::new();
@@ -390,11 +391,11 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     }
     let mut scenario = Scenario::joined(parts, &between);
     for flows in &flows {
-        // A file may be both passed explicitly and mounted into a container.
+        let known = findings.assumptions.len();
         for mirror in flows.mirrors(&mut scenario, &mut findings) {
-            if !scenario.mirrors.iter().any(|known| (known.from, known.to) == (mirror.from, mirror.to)) {
-                scenario.mirrors.push(mirror);
-            }
+            let unread = findings.assumptions[known..].iter().filter(|note| matches!(note.kind, NoteKind::Unread(_)));
+            all_notes[usize::from(mirror.from.0)].extend(unread.cloned());
+            flows.add(mirror, &mut scenario, &mut findings);
         }
     }
     for copy in &copies {

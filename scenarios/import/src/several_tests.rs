@@ -65,7 +65,8 @@ fn a_command_names_its_file_in_a_directory() {
 #[test]
 fn a_mirror_maker_resource_alone_is_enough() {
     let text = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaMirrorMaker2\nmetadata: {name: m}\nspec:\n  clusters:\n  - {alias: A, \
-                bootstrapServers: 'a:9092'}\n  - {alias: B, bootstrapServers: 'b:9092'}\n  mirrors:\n  - {sourceCluster: A, targetCluster: B}\n";
+                bootstrapServers: 'a:9092'}\n  - {alias: B, bootstrapServers: 'b:9092'}\n  mirrors:\n  - {sourceCluster: A, \
+                targetCluster: B, sourceConnector: {}}\n";
     let (scenario, _) = read(&[("mm2.yaml", text)], &[]).unwrap();
     assert!(shape(&scenario).ends_with("| a-b"), "{}", shape(&scenario));
 }

@@ -7,6 +7,7 @@ use faultline_types::zk::release::ZooKeeperRelease;
 
 use super::findings::Hidden;
 use super::listeners::Known;
+use super::mirror_maker::strimzi::ConnectCluster;
 use super::properties::{self, Property};
 use super::release::Named;
 use super::scheduling::Site;
@@ -44,6 +45,8 @@ pub(super) struct Source {
     pub(super) migration: MigrationSettings,
     /// The ZooKeeper version, if known.
     pub(super) zookeeper: Option<ZooKeeperRelease>,
+    /// The workers, if it describes MirrorMaker's connectors on a Connect cluster.
+    pub(super) connect: Option<ConnectCluster>,
     pub(super) properties: Vec<Property>,
     /// The file of each property, if the configuration comes from several files.
     pub(super) elsewhere: BTreeMap<String, String>,
@@ -89,6 +92,7 @@ impl Source {
     /// Creates a source from properties embedded in `file`. Missing properties are reported at line `end`.
     pub(super) fn new(file: &str, end: usize, properties: Vec<Property>) -> Self {
         Self {
+            connect: None,
             file: file.to_owned(),
             machine: None,
             site: None,

@@ -209,7 +209,7 @@ pub fn extreme_value(files: &[(String, String)], fact: Fact, is_highest: bool) -
         Fact::ReplicationFactor => &[Setting::DefaultFactor, Setting::OffsetsFactor, Setting::TopicFactor],
         Fact::UncleanElection => &[Setting::UncleanElection],
         Fact::Acks => &[Setting::Acks],
-        Fact::Nodes | Fact::Sites | Fact::Quorum | Fact::Placement => &[],
+        Fact::Nodes | Fact::Sites | Fact::Quorum | Fact::Placement | Fact::Mirrored => &[],
     };
     let mut found = Vec::new();
     for (file, text) in files {

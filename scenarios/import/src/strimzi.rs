@@ -4,16 +4,14 @@ use std::collections::BTreeSet;
 
 use faultline_scenario::NotSimulated;
 use faultline_scenario::census::Platform;
-use faultline_scenario::yaml::node::{Node, Value};
+use faultline_scenario::yaml::node::Node;
 use faultline_types::kafka::release::KafkaRelease;
 
-use super::copies::Replicator;
 use super::describe::Document;
 use super::fields::Fields;
 use super::images::Image;
 use super::managed::{self, Member, Server};
 use super::node_pools::{self, Pool, is_pool};
-use super::properties::Property;
 use super::release::Named;
 use super::scheduling::{self, Constraints, Set};
 use super::separate::Group;
@@ -57,84 +55,6 @@ pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
         groups.push(Group { called, ..resource(document, documents, fields, findings).unwrap_or_default() });
     }
     groups
-}
-
-/// Whether a document is a `KafkaMirrorMaker2` resource.
-pub(super) fn is_replicator(document: &Node) -> bool {
-    document.text("kind") == Some("KafkaMirrorMaker2")
-}
-
-/// Converts `KafkaMirrorMaker2` resources to MirrorMaker properties.
-pub(super) fn replicators(documents: &[Document<'_>], fields: &Fields) -> Vec<Replicator> {
-    let resources = documents.iter().filter(|document| is_replicator(&document.node));
-    resources.inspect(|document| mark_replicator(&document.node, fields)).map(replicator).collect()
-}
-
-/// Marks the fields that [`replicator`] reads.
-fn mark_replicator(resource: &Node, fields: &Fields) {
-    let mirrors = fields.items(resource, &["spec", "mirrors"]);
-    let inline =
-        mirrors.iter().filter_map(|mirror| mirror.get("source")).chain(fields.enter(resource, &["spec", "target"]));
-    for cluster in fields.items(resource, &["spec", "clusters"]).iter().chain(inline) {
-        ["alias", "bootstrapServers"].iter().for_each(|key| _ = fields.take(cluster, &[key]));
-        fields.options(cluster, &["config"]);
-    }
-    for mirror in mirrors {
-        ["sourceCluster", "targetCluster"].iter().for_each(|key| _ = fields.take(mirror, &[key]));
-        for key in ["topicsPattern", "groupsPattern"] {
-            fields.parsed(mirror, &[key], |pattern| (pattern == ".*").then_some(()));
-        }
-        for connector in ["sourceConnector", "checkpointConnector", "heartbeatConnector"] {
-            fields.options(mirror, &[connector, "config"]);
-            fields.take(mirror, &[connector, "tasksMax"]);
-        }
-    }
-}
-
-fn replicator(Document { file, node }: &Document<'_>) -> Replicator {
-    let line = node.at.line;
-    let mut properties: Vec<Property> = Vec::new();
-    let mut aliases: Vec<String> = Vec::new();
-    let mut cluster = |cluster: &Node, properties: &mut Vec<Property>| -> String {
-        let alias = cluster.text("alias").unwrap_or_default().to_owned();
-        if !aliases.contains(&alias) {
-            aliases.push(alias.clone());
-            let servers = cluster.text("bootstrapServers").unwrap_or_default().to_owned();
-            properties.push(property(&format!("{alias}.bootstrap.servers"), servers, cluster.at.line));
-            let own = options(cluster).into_iter();
-            properties.extend(own.map(|option| Property { key: format!("{alias}.{}", option.key), ..option }));
-        }
-        alias
-    };
-    let spec = node.get("spec");
-    let list = |field: &str| match spec.and_then(|spec| spec.get(field)).map(|node| &node.value) {
-        Some(Value::List(items)) => &items[..],
-        _ => &[],
-    };
-    // Clusters have their own list or, in newer API versions, are defined inline.
-    list("clusters").iter().for_each(|one| drop(cluster(one, &mut properties)));
-    let sources: Vec<Option<String>> =
-        list("mirrors").iter().map(|mirror| mirror.get("source").map(|one| cluster(one, &mut properties))).collect();
-    let target = spec.and_then(|spec| spec.get("target")).map(|target| cluster(target, &mut properties));
-    for (mirror, from) in list("mirrors").iter().zip(sources) {
-        let from = from.or_else(|| mirror.text("sourceCluster").map(str::to_owned)).unwrap_or_default();
-        let to = target.clone().or_else(|| mirror.text("targetCluster").map(str::to_owned)).unwrap_or_default();
-        let mut add = |key: &str, value: &str, line| {
-            properties.push(property(&format!("{from}->{to}.{key}"), value.to_owned(), line));
-        };
-        add("enabled", "true", mirror.at.line);
-        for connector in ["sourceConnector", "checkpointConnector", "heartbeatConnector"] {
-            let connector = mirror.get(connector);
-            for option in connector.map(options).unwrap_or_default() {
-                add(&option.key, &option.value, option.line);
-            }
-            if let Some(tasks) = connector.and_then(|connector| connector.get("tasksMax")) {
-                add("tasks.max", tasks.scalar().unwrap_or_default(), tasks.at.line);
-            }
-        }
-    }
-    properties.insert(0, property("clusters", aliases.join(","), line));
-    Replicator::Found(Source::new(file, line, properties))
 }
 
 /// Returns the cluster of one resource, unless an error is reported.
@@ -282,17 +202,4 @@ fn explain_missing_pools(name: &str, documents: &[Document<'_>]) -> String {
              pools"
             .to_owned(),
     }
-}
-
-fn property(key: &str, value: String, line: usize) -> Property {
-    Property { line, key: key.to_owned(), value }
-}
-
-/// Returns the entries of `config`.
-fn options(node: &Node) -> Vec<Property> {
-    let entries = node.get("config").map_or(&[][..], Node::entries);
-    let option = |(key, node): &(faultline_scenario::yaml::node::Key, Node)| {
-        Some(Property { line: key.at.line, key: key.name.clone(), value: node.scalar()?.to_owned() })
-    };
-    entries.iter().filter_map(option).collect()
 }

@@ -147,6 +147,12 @@ impl Report {
     /// Describes the denied findings and the missed gates. They fail the command even if the goal is met.
     pub fn denied(&self) -> Vec<String> {
         let mut all = Vec::new();
+        for failover in &self.failovers {
+            all.extend(failover.lag().filter(|(_, is_exceeded)| *is_exceeded).map(|(text, _)| text));
+            if self.policy.denies("skipped-records") && failover.skipped_records > 0 {
+                all.push(format!("{} (limit: --deny skipped-records)", failover.effect()));
+            }
+        }
         for cluster in &self.clusters {
             let problems =
                 cluster.analysis.findings.iter().map(|finding| (finding.problem.id(), finding.effect.clone()));

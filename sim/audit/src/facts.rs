@@ -65,6 +65,9 @@ impl Cluster {
             }
             Fact::UncleanElection => listed(shapes().map(|shape| shape.is_unclean.to_string()).collect()),
             Fact::Acks => listed(scenario.workload.producers.iter().map(|entry| entry.config.acks.show()).collect()),
+            Fact::Mirrored => {
+                listed(scenario.mirrors.iter().map(|mirror| mirror.config.connect.topics.show()).collect())
+            }
         }
     }
 }

@@ -40,7 +40,7 @@ pub fn lines(report: &Report) -> Vec<Value> {
 /// Returns the unread parts of a cluster's input that rule out runs and advice.
 pub(super) fn unread(cluster: &Cluster) -> impl Iterator<Item = Value> {
     cluster.unread.iter().map(|unread| {
-        let facts = Vec::from_iter(Fact::ALL.into_iter().filter(|fact| unread.affects(*fact)).map(Fact::word));
+        let facts = Vec::from_iter(Fact::WORDS.into_iter().filter(|(_, fact)| unread.affects(*fact)).map(|(word, _)| word));
         json!({"place": unread.place, "problem": unread.problem, "remedy": remedies(std::slice::from_ref(unread)).concat(), "facts": facts})
     })
 }

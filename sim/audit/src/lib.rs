@@ -12,6 +12,7 @@ mod instructions;
 pub mod json;
 pub mod maintenance;
 pub mod migration;
+mod mirror_lag;
 mod mirrors;
 pub mod page;
 pub mod policy;

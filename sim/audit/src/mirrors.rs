@@ -6,22 +6,25 @@ use std::ops::Range;
 use faultline_analysis::timeline::{about, many};
 use faultline_campaigns::audit::Goal;
 use faultline_campaigns::audit::failure::Kind;
-use faultline_scenario::Scenario;
 use faultline_scenario::census::CensusTopic;
 use faultline_scenario::cluster::Broker;
-use faultline_scenario::mirror::Mirror;
+use faultline_scenario::mirror::{Mirror, selector};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::reduce::Removal;
 use faultline_scenario::topology::SiteId;
 use faultline_scenario::workload::ClientGroup;
+use faultline_scenario::{Scenario, standby};
 use faultline_studies::dr::disaster::{Disaster, Operator};
+use faultline_studies::dr::figures::Figures;
 use faultline_studies::dr::measure;
 use faultline_studies::dr::strategy::Strategy;
 use faultline_types::id::ClusterId;
+use faultline_types::kafka::connect::selection::{is_cycle, is_own_topic};
 use faultline_types::time::Span;
 use serde::Serialize;
 
 use super::capacity::{Traffic, mirror_keeps_up};
+use super::mirror_lag::{self, LargestLag};
 use super::report::Cluster;
 use crate::{Error, Pool};
 
@@ -44,6 +47,13 @@ pub(super) struct Failover {
     /// Time until writes resume; `None` if they did not.
     rto_ns: Option<Span>,
     lost_records: u64,
+    /// Records that consumers pass without reading them, and those that they read again.
+    pub(super) skipped_records: u64,
+    reread_records: u64,
+    /// Whether the mirror commits the groups' offsets at the target.
+    syncs_offsets: bool,
+    /// The largest lag while the source survives; `None` unless the mirror has a limit on it.
+    largest_lag: Option<LargestLag>,
     records_per_second: u32,
     /// Whether the mirror carries the throughput. Otherwise the RPO and the lost records are those of a light load.
     keeps_up: bool,
@@ -109,6 +119,11 @@ pub(super) fn covers_only_site(scenario: &Scenario, id: ClusterId) -> bool {
         && remote(scenario).any(|mirror| mirror.from == id || mirror.to == id && is_standby())
 }
 
+/// Returns whether a goal includes the loss of a site.
+pub(super) fn covers_sites(goal: &Goal) -> bool {
+    goal.survive.iter().any(|kind| matches!(kind, Kind::SiteLost | Kind::SiteIsolated))
+}
+
 /// Simulates the failover along each mirror.
 ///
 /// # Errors
@@ -124,7 +139,11 @@ pub(super) fn failovers(
     // The audit does not report the failback, so the site returns as early as possible.
     let operator = Operator { returns: (Span::from_secs(180), Span::from_secs(180)), ..Operator::default() };
     let mut all = Vec::new();
-    for mirror in remote(scenario).filter(|mirror| !scenario.seen_from(mirror.from).workload.stands_by) {
+    for mirror in scenario.mirrors.iter().filter(|mirror| !scenario.seen_from(mirror.from).workload.stands_by) {
+        let is_remote = remote(scenario).any(|remote| remote == mirror);
+        if !is_remote && (mirror.stands_by || mirror.lag.time.is_none()) {
+            continue;
+        }
         let [source, target] = [mirror.from, mirror.to].map(|id| &clusters[usize::from(id.0)]);
         let refuse = |why: String| Error::Input(format!("mirror {}: {why}", scenario.name_of_mirror(mirror)));
         // A mirror that falls behind has no RPO to measure. The light load still gives its RTO.
@@ -144,25 +163,35 @@ pub(super) fn failovers(
         let runs = runs.into_iter().collect::<Result<Vec<_>, _>>().map_err(refuse)?.concat();
         let is_named = !source.subject.scenario.workload.named_topics.is_empty();
         let names = source.subject.census.topics.iter().map(|topic| &topic.name).filter(|_| is_named);
-        let is_left_out = |name: &&String| !CensusTopic::is_internal(name) && !mirror.config.connect.copies(name);
+        let (connect, is_mirrored) = (&mirror.config.connect, selector(scenario, mirror));
+        let needs_copy = |name: &str| {
+            !CensusTopic::is_internal(name)
+                && !is_own_topic(name)
+                && name != "heartbeats"
+                && !is_cycle(connect, &target.name, name)
+        };
+        let is_left_out = |name: &&String| needs_copy(name) && !is_mirrored(name);
         let unmirrored_topics: Vec<String> = names.filter(is_left_out).cloned().collect();
-        let lost_records = runs.iter().map(|run| run.lost).max().unwrap_or(0) * u64::from(load.weight);
+        let most = |count: fn(&Figures) -> u64| runs.iter().map(count).max().unwrap_or(0) * u64::from(load.weight);
         let rto = runs.iter().try_fold(Span::ZERO, |worst, run| Some(worst.max(run.rto?)));
-        let covers_sites = goal.survive.iter().any(|kind| matches!(kind, Kind::SiteLost | Kind::SiteIsolated));
         let mut failover = Failover {
             from: source.name.clone(),
             to: target.name.clone(),
             rpo_ns: runs.iter().map(|run| run.rpo).max().unwrap_or_default(),
             rto_ns: rto,
-            lost_records,
+            lost_records: most(|run| run.lost),
+            skipped_records: most(|run| run.skipped),
+            reread_records: most(|run| run.again),
+            syncs_offsets: connect.emit_checkpoints_enabled && connect.sync_group_offsets_enabled,
+            largest_lag: mirror_lag::measure(&pair, seeds, pool)?,
             records_per_second: load.rate.saturating_mul(load.weight),
             keeps_up,
             resolution: Span::from_secs(1) / u64::from(load.rate),
             unmirrored_topics,
             meets_goal: None,
         };
-        failover.meets_goal =
-            (covers_sites && source.subject.relies_on_mirror).then(|| failover.fixes(goal).is_empty());
+        failover.meets_goal = (is_remote && covers_sites(goal) && source.subject.relies_on_mirror)
+            .then(|| failover.fixes(goal).is_empty());
         all.push(failover);
     }
     Ok(all)
@@ -170,9 +199,14 @@ pub(super) fn failovers(
 
 /// Returns a mirror's two clusters as a primary and its standby, each with one small topic.
 fn pair(scenario: &Scenario, mirror: &Mirror, load: Load) -> Result<Scenario, String> {
-    let plain = Scenario { mirrors: vec![mirror.clone()], faults: Vec::new(), ..scenario.clone() };
+    let mut plain = Scenario { mirrors: vec![mirror.clone()], faults: Vec::new(), ..scenario.clone() };
+    if !plain.seen_from(mirror.to).workload.stands_by {
+        standby::add(&mut plain, mirror);
+    }
+    standby::await_checkpoints(&mut plain, mirror);
+    let is_mirrored = selector(scenario, mirror);
     let small = plain.try_in_each_cluster(|own| -> Result<(), String> {
-        if let Some(topic) = own.workload.named_topics.iter().find(|topic| mirror.config.connect.copies(&topic.name)) {
+        if let Some(topic) = own.workload.named_topics.iter().find(|topic| is_mirrored(&topic.name)) {
             *own = own.with_topics(vec![topic.clone()])?.0;
         }
         own.limit_topics(1, PARTITIONS);
@@ -202,7 +236,10 @@ impl Failover {
         };
         let rto = self.rto_ns.map_or_else(|| "unbounded".to_owned(), about);
         let Self { from, to, unmirrored_topics, .. } = self;
-        let figures = format!("the failover to {to} has RPO {rpo} and RTO {rto}");
+        let mut figures = format!("the failover to {to} has RPO {rpo} and RTO {rto}");
+        if self.skipped_records > 0 {
+            figures += &format!(", and consumers skip {}", many(self.skipped_records, "record"));
+        }
         match unmirrored_topics.is_empty() {
             true => format!("without the site of {from}, {figures}"),
             false => format!(
@@ -220,6 +257,15 @@ impl Failover {
             fixes.push(format!(
                 "Make {from}->{to}.topics match {}, and check topics.exclude.",
                 first_few(unmirrored_topics)
+            ));
+        }
+        // To its readers, a skipped record is as good as lost.
+        if self.skipped_records > 0 && (!self.syncs_offsets || self.lost_records + self.skipped_records > goal.max_lost)
+        {
+            let sync = format!(", and {from}->{to}.sync.group.offsets.enabled=true with checkpoints");
+            fixes.push(format!(
+                "Set auto.offset.reset=earliest on the consumers{}.",
+                if self.syncs_offsets { "" } else { &sync }
             ));
         }
         // A mirror is asynchronous, so a run without loss is a matter of luck.
@@ -242,8 +288,24 @@ impl Failover {
             false => ", which grows without bound at this throughput".to_owned(),
         };
         let effect = self.effect();
+        let readers = if self.syncs_offsets {
+            format!("Consumers read {} again.", many(self.reread_records, "record"))
+        } else {
+            "The groups' offsets are not synced (sync.group.offsets.enabled), so auto.offset.reset either skips their \
+             backlog or makes them read everything again."
+                .to_owned()
+        };
         format!(
-            "{effect}. The RPO is the mirror's lag{lag}. The RTO includes the operator's reaction; `sim dr` varies it."
+            "{effect}. The RPO is the mirror's lag{lag}. The RTO includes the operator's reaction; `sim dr` varies it. \
+             {readers}"
         )
+    }
+
+    /// Describes the largest lag, if the mirror has a limit, and returns whether it exceeds that.
+    pub(super) fn lag(&self) -> Option<(String, bool)> {
+        let LargestLag { lag_ns, limit_ns, failure } = self.largest_lag?;
+        let lag = if self.keeps_up { format!("up to {} {failure}", about(lag_ns)) } else { "ever more".to_owned() };
+        let text = format!("mirror {}-{} lags by {lag} (limit: {})", self.from, self.to, about(limit_ns));
+        Some((text, lag_ns > limit_ns || !self.keeps_up))
     }
 }

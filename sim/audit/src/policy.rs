@@ -4,7 +4,7 @@
 
 use faultline_report::report::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE};
 use faultline_report::report::gates::Gates;
-use faultline_report::result::Kind;
+use faultline_report::result::{Kind, LOST_COPIES};
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::IsrRisks;
 use faultline_scenario::expect::impact::FigureBound;
@@ -232,6 +232,7 @@ fn figure(kind: Kind) -> Option<(Figure, Span)> {
         Kind::ConsumerDelay => (Figure::ConsumerDelay, MAX_PASSING_READ_OUTAGE),
         Kind::CommitOutage | Kind::MirrorLag | Kind::StuckCheckpoints => (Figure::ReadOutage, MAX_PASSING_READ_OUTAGE),
         Kind::SkippedRecords => (Figure::SkippedRecords, Span::ZERO),
+        LOST_COPIES => (Figure::LostCopies, Span::ZERO),
         Kind::UnreadRecords => (Figure::UnreadRecords, Span::ZERO),
         Kind::FailedSends => (Figure::FailedSends, Span::ZERO),
         Kind::FailedRebalances => (Figure::FailedRebalances, Span::ZERO),

@@ -8,7 +8,7 @@ use faultline_campaigns::audit::subject::{MAX_PARTITIONS, Subject};
 use faultline_campaigns::audit::{self, Matrix};
 use faultline_report::plan::{WorkloadChanges, read_back};
 use faultline_scenario::Scenario;
-use faultline_scenario::census::{Census, CensusTopic};
+use faultline_scenario::census::{Census, CensusTopic, Fact};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::reduce::Removal;
 use faultline_scenario::workload::ClientGroup;
@@ -52,6 +52,9 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
     audit::check(&scenario).map_err(refuse)?;
     let relies_on_mirror = mirrors::covers_only_site(all, id);
     let mut goal = request.goal.clone();
+    if !(relies_on_mirror && mirrors::covers_sites(&goal)) {
+        census.unread.retain(|unread| !unread.facts.contains(&Fact::Mirrored));
+    }
     if relies_on_mirror && !goal.survive.contains(&Kind::BrokerKilled) {
         goal.survive.push(Kind::BrokerKilled);
     }

@@ -153,10 +153,13 @@ impl Report {
         let headline = self.headline();
         let denied = self.denied().into_iter().filter(|text| repeats_marks || !headline.contains(text)).collect();
         let missed = many(self.clusters.iter().flat_map(Cluster::missed).count() as u64, "failure");
+        let lags = self.failovers.iter().filter_map(|failover| Some(failover.lag()?.0 + "."));
+        let idle_mirrors = self.remarks.iter().filter(|it| it.contains(faultline_import::MIRRORS_NOTHING)).cloned();
         vec![
             ("Simulated", Vec::from_iter(repeats_marks.then(|| format!("goal missed in {missed}{}", self.marks())))),
             ("Denied", denied),
             ("Failover", self.failovers.iter().map(Failover::text).collect()),
+            ("Mirror", lags.chain(idle_mirrors).collect()),
             ("Violation", self.lines(|cluster| cluster.violated().map(violation).collect())),
             ("Cause", self.lines(Cluster::causes)),
         ]

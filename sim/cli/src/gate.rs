@@ -9,6 +9,7 @@ use faultline_report::report::gates::{Gates, is_gate};
 use faultline_report::report::limits::Limits;
 use faultline_scenario::Scenario;
 use faultline_types::defect::{Defect, Defects};
+use faultline_types::kafka::config::Acks;
 use faultline_types::time::Span;
 
 use super::changes::length;
@@ -45,6 +46,7 @@ pub enum FailOn {
 
 const MAX_READ_OUTAGE: &str = "max-read-outage";
 const MAX_DUPLICATES: &str = "max-duplicates";
+pub(super) const MAX_MIRROR_LAG: &str = "max-mirror-lag";
 const MAX_LAG: &str = "max-lag";
 pub(super) const HEADING: &str = "CI gates (exit status 1 if a run misses one)";
 const FAIL_ON: &str = "fail_on";
@@ -94,7 +96,7 @@ pub(super) fn policy() -> Policy {
 }
 
 /// Returns the gates that the released [`GateArgs`] has no fields for.
-fn newer_gates() -> [Arg; 5] {
+fn newer_gates() -> [Arg; 6] {
     let option = |name: &'static str| Arg::new(name).long(name);
     let ids = |name, parse: fn(&str) -> Result<String, String>| {
         option(name).value_name("ID").value_parser(parse).value_delimiter(',').action(ArgAction::Append)
@@ -104,6 +106,7 @@ fn newer_gates() -> [Arg; 5] {
             "Maximum read outage, such as `55s`: the time for which an acknowledged record or a commit waits for any \
              one consumer, group or mirror",
         ),
+        max_mirror_lag(),
         option(MAX_DUPLICATES)
             .value_name("N")
             .value_parser(value_parser!(u64))
@@ -125,6 +128,54 @@ fn newer_gates() -> [Arg; 5] {
              warning of a run",
         ),
     ]
+}
+
+/// Returns the flag for the limit of M-LAG-BOUNDED. It becomes part of the scenario, and so of a replay file.
+pub(super) fn max_mirror_lag() -> Arg {
+    Arg::new(MAX_MIRROR_LAG).long(MAX_MIRROR_LAG).value_name("SPAN").value_parser(mirror_lag).help(
+        "Maximum lag of every mirror, such as `30s`: the time for which an acknowledged record is missing at the target",
+    )
+}
+
+/// Parses the value of `--max-mirror-lag`.
+pub(super) fn mirror_lag(text: &str) -> Result<Span, String> {
+    match span(text)? {
+        Span::ZERO => Err("expected a time above 0, such as 30s: a mirror always lags".to_owned()),
+        limit => Ok(limit),
+    }
+}
+
+/// Applies `--max-mirror-lag` to the mirrors that run from the start.
+///
+/// # Errors
+/// The flag was given, and there is no such mirror or its lag cannot be measured.
+pub(super) fn bound_mirrors(scenario: &mut Scenario) -> Result<(), Failure> {
+    bound_mirrors_by(scenario, command_line::values(MAX_MIRROR_LAG).last().and_then(|text| length(text)))
+}
+
+/// Like [`bound_mirrors`], for a command that has read the flag itself.
+pub(super) fn bound_mirrors_by(scenario: &mut Scenario, limit: Option<Span>) -> Result<(), Failure> {
+    let Some(limit) = limit else { return Ok(()) };
+    if scenario.mirrors.iter().all(|mirror| mirror.stands_by) {
+        let why =
+            "nothing is mirrored; pass an mm2.properties or a KafkaMirrorMaker2 whose `topics` match the source's";
+        return Err(Failure::Input(format!("--{MAX_MIRROR_LAG}: {why}")));
+    }
+    let mut producers = scenario.mirrors.iter().flat_map(|mirror| scenario.seen_from(mirror.from).workload.producers);
+    if producers.any(|producer| producer.config.acks == Acks::None) {
+        let why =
+            "the lag counts from a record's acknowledgement, and acks=0 gets none; limit it with --max-read-outage";
+        return Err(Failure::Input(format!("--{MAX_MIRROR_LAG}: {why}")));
+    }
+    for mirror in scenario.mirrors.iter_mut().filter(|mirror| !mirror.stands_by) {
+        mirror.lag.time = Some(limit);
+    }
+    Ok(())
+}
+
+/// Returns whether the gates of the command line change the scenario, so that they cannot apply to a recording.
+pub(super) fn changes_scenario() -> bool {
+    policy().changes_scenario() || command_line::is_given(MAX_MIRROR_LAG)
 }
 
 /// Returns the gate that only sessions have. Simulated consumers always get the time to catch up.
@@ -158,6 +209,13 @@ pub(super) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         _ => Scope::Run,
     };
     policy.check(scope).map_err(|why| clap::Error::raw(ErrorKind::InvalidValue, why))?;
+    if matches!(scope, Scope::Application | Scope::Migration | Scope::Session | Scope::Stored)
+        && matches.contains_id(MAX_MIRROR_LAG)
+    {
+        let why =
+            format!("--{MAX_MIRROR_LAG} applies to new runs with simulated clients: use `run`, `fuzz` or `audit`");
+        return Err(clap::Error::raw(ErrorKind::ArgumentConflict, why));
+    }
 
     // The audit's own limits on these figures are part of its goal.
     let is_audit = command.get_name() == "audit";

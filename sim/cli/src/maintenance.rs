@@ -9,6 +9,7 @@ use faultline_campaigns::audit::maintenance::is_maintenance;
 use faultline_import::{is_listing, listing_filter};
 use faultline_report::report::gates::Gates;
 use faultline_scenario::census::{Census, Fact, Unread};
+use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::{Scenario, start};
 
 use super::args::{Format, RunArgs, RunFlags};
@@ -30,7 +31,7 @@ pub(super) fn check(
     out: &mut impl Write,
 ) -> Result<Option<Exit>, Failure> {
     let is_live = !live.bootstrap_server.is_empty();
-    if args.flags.check_determinism || !is_live && !is_planned_stop(&args.flags) {
+    if args.flags.check_determinism || !is_live && !is_planned_stop(&args.flags) || stops_only_workers(scenario) {
         return Ok(None);
     }
     let is_listed = |census: &Census| census.topics.iter().any(|topic| !topic.placement.is_empty());
@@ -136,6 +137,18 @@ pub(super) fn is_planned_stop(flags: &RunFlags) -> bool {
     flags.cut.cut.is_none()
         && kinds.clone().any(is_planned)
         && kinds.all(|kind| is_planned(kind) || matches!(kind, "kill" | "host-crash"))
+}
+
+/// Returns whether all faults hit the workers of mirrors. That is a question about their lag, and not about a cluster.
+fn stops_only_workers(scenario: &Scenario) -> bool {
+    if scenario.mirrors.is_empty() {
+        return false;
+    }
+    let deployment = scenario.deployment();
+    scenario.faults.iter().all(|planned| {
+        let process = planned.fault.process().and_then(|target| deployment.process(target.fixed(&deployment)?));
+        process.is_some_and(|process| matches!(process.kind, ProcessKind::Mirror { .. }))
+    })
 }
 
 /// Returns whether the flags ask for the report or the files of a whole run as well.

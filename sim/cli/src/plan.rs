@@ -54,7 +54,7 @@ impl Selection<'_> {
 
     /// Returns the run in a replay file, or a run of the scenario. The default seed is the same as for `sim run`.
     pub(super) fn run(&self, seed: Option<u64>, start_up_seed: Option<u64>) -> Result<(Plan, Source), Failure> {
-        let has_changes = gate::policy().changes_scenario()
+        let has_changes = gate::changes_scenario()
             || start_up_seed.is_some()
             || self.cluster.is_given()
             || self.cut.is_given()
@@ -114,6 +114,7 @@ pub(super) fn change(scenario: &mut Scenario, changes: &Changes) -> Result<(), F
         scenario.phases.faults = duration(scenario, text)?;
     }
     gate::policy().bound(scenario);
+    gate::bound_mirrors(scenario)?;
     changes.of_workload().apply(scenario).map_err(Failure::Input)?;
     extend_warm_up(scenario).map_err(Failure::Input)
 }

@@ -96,6 +96,8 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
             || wholes.contains(&process.id)
         {
             scenario.broker_restart_time()
+        } else if let ProcessKind::Mirror { mirror, .. } = process.kind {
+            worker_start_up(scenario, &scenario.mirrors[mirror])
         } else {
             scenario.start_up
         },
@@ -313,6 +315,12 @@ fn transform_spec(
 fn origin_bits(scenario: &Scenario) -> u64 {
     let meet = scenario.mirrors.iter().any(Mirror::keeps_names);
     if meet { u64::from(scenario.cluster_id.0) << ValueId::BITS_OF_CLUSTER } else { 0 }
+}
+
+/// Returns the shortest and the longest time that a restarted worker needs to start.
+fn worker_start_up(scenario: &Scenario, mirror: &Mirror) -> (Span, Span) {
+    let mean = MirrorConfig::ms(mirror.config.connect.deployment_start_up_ms);
+    if mean == Span::ZERO { scenario.start_up } else { (mean * 2 / 3, mean * 4 / 3) }
 }
 
 fn mirror_spec(scenario: &Scenario, views: &[View], mirror: &Mirror) -> MirrorSpec {

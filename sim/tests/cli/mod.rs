@@ -18,6 +18,7 @@ mod help;
 mod inputs;
 mod maintenance;
 mod migration;
+mod mirrors;
 mod observers;
 #[cfg(unix)]
 mod outputs;

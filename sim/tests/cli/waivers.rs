@@ -75,10 +75,11 @@ fn a_mirror_without_workers_has_not_recovered() {
 
 #[test]
 fn an_allowed_loss_by_a_mirror_or_a_transaction_counts() {
-    for name in ["mirror-target-loses-records", "partition-loses-marker"] {
-        let (summary, violated) = run(&case(name), "--max-lost 0", 1);
-        assert!(violated.is_empty() && summary["lost_records"].as_u64() > Some(0), "{name}: {summary:#}");
-    }
+    let (summary, violated) = run(&case("partition-loses-marker"), "--max-lost 0", 1);
+    assert!(violated.is_empty() && summary["lost_records"].as_u64() > Some(0), "{summary:#}");
+    // The source still has these records.
+    let (summary, violated) = run(&case("mirror-target-loses-records"), "--deny lost-copies", 1);
+    assert!(violated.is_empty() && summary["lost_records"] == 0, "{summary:#}");
 }
 
 #[test]

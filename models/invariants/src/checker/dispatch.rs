@@ -515,8 +515,10 @@ impl InvariantChecker {
             Observation::FaultBegin { fault, name, scope, .. } => {
                 self.service.on_fault(at);
                 self.deadline.fault_begins(at);
-                if &**name == "reconfigure" {
-                    self.on_split_off(*fault, &scope.processes);
+                match &**name {
+                    "reconfigure" => self.on_split_off(*fault, &scope.processes),
+                    "redirect" => self.produce.on_redirect(),
+                    _ => {}
                 }
             }
             Observation::FaultEnd { fault } => {

@@ -1,7 +1,8 @@
 //! M-LAG-BOUNDED: mirroring lag, in records and in time, stays within the scenario's limits. The lag is the data that
 //! would be lost if the source cluster failed (RPO).
 
-use faultline_types::id::ProcessId;
+use faultline_types::id::{ProcessId, TopicPartition};
+use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
 use super::{Lag, MirrorInfo};
@@ -27,4 +28,20 @@ pub(super) fn look(info: &MirrorInfo, lag: Lag, now: Instant, why: impl FnOnce()
             (what, format!("sampled at {}", format::moment(now, info.start)))
         });
     }
+}
+
+/// A record that the mirror drops never arrives, so it misses any limit on its time.
+pub(super) fn on_drop(
+    info: &MirrorInfo,
+    partition: TopicPartition,
+    offset: u64,
+    seen: &Observed,
+    check_log: &mut CheckLog,
+) {
+    let Some(limit) = info.longest else { return };
+    check_log.record_violation(Invariant::LagBounded, None, seen.at, seen.process, || {
+        let what =
+            format!("errors.tolerance=all dropped offset {offset} of {partition} after a failed send (limit: {limit})");
+        (what, "the mirror does not send it again".to_owned())
+    });
 }

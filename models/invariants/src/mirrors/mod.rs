@@ -133,6 +133,12 @@ pub struct MirrorChecker {
     backlog: Backlog,
     /// The reason, if any, why each partition need not catch up.
     waivers: Vec<Option<Permit>>,
+    tolerates_errors: bool,
+}
+
+/// Allows a mirror to drop the records whose sends fail (`errors.tolerance=all`). It need not catch up on them.
+pub fn tolerate_errors(checker: &mut MirrorChecker) {
+    checker.tolerates_errors = true;
 }
 
 /// Sets the reason, if any, why each source partition of a mirror need not catch up.
@@ -172,6 +178,7 @@ impl MirrorChecker {
             quiet: None,
             backlog: Backlog::default(),
             waivers: vec![None; info.partitions.len()],
+            tolerates_errors: false,
             info,
         }
     }
@@ -330,19 +337,29 @@ impl MirrorChecker {
             Observation::MirrorGroupSynced { group, refused: false } => {
                 self.moved.insert(group.clone());
             }
+            Observation::SendFail { partition, value, .. } | Observation::SendUnknown { partition, value, .. }
+                if self.tolerates_errors =>
+            {
+                if let Some(at) = number(&self.info.copies, *partition)
+                    && let Some(Some(offset)) = self.end_flight(worker, *partition, *value)
+                {
+                    self.copies[at].passed_gap(offset, offset + 1);
+                    lag_bounded::on_drop(&self.info, self.info.partitions[at], offset, seen, &mut self.check_log);
+                }
+            }
             Observation::SendOk { partition, .. } if partition.topic.is_copy_of_heartbeats() => {
                 self.metrics.heartbeats.end_gap(seen.at, self.info.start);
                 self.metrics.heartbeats.last = Some(seen.at);
             }
             Observation::SendOk { partition, value, offset: mirrored_to, .. } => {
                 let Some(at) = number(&self.info.copies, *partition) else { return };
-                self.progress.written = Some(seen.at);
-                let Some(records) = self.in_flight.get_mut(&(worker, *partition)) else { return };
-                let Some(offsets) = records.get_mut(value) else { return };
-                let Some(offset) = offsets.pop_front() else { return };
-                if offsets.is_empty() {
-                    records.remove(value);
+                // The lag peaks just before a copy, which is between two samples.
+                let deadline = self.copies[at].behind().1.zip(self.info.longest).map(|(since, limit)| since + limit);
+                if deadline.is_some_and(|deadline| seen.at > deadline.max(self.info.start)) {
+                    self.check_lag(self.lag(seen.at), seen.at);
                 }
+                self.progress.written = Some(seen.at);
+                let Some(offset) = self.end_flight(worker, *partition, *value) else { return };
                 let name = self.info.partitions[at];
                 let copies = &mut self.copies[at];
                 let Some(offset) = offset else {
@@ -365,6 +382,17 @@ impl MirrorChecker {
             }
             _ => {}
         }
+    }
+
+    /// Removes a record from those that a worker has in flight, and returns its entry of [`SourceOffsets`].
+    fn end_flight(&mut self, worker: ProcessId, copy: TopicPartition, value: ValueId) -> Option<Option<u64>> {
+        let records = self.in_flight.get_mut(&(worker, copy))?;
+        let offsets = records.get_mut(&value)?;
+        let offset = offsets.pop_front();
+        if offsets.is_empty() {
+            records.remove(&value);
+        }
+        offset
     }
 
     /// Samples the lag. Call about once a second.
@@ -391,6 +419,10 @@ impl MirrorChecker {
                 &mut self.check_log,
             );
         }
+        self.check_lag(lag, now);
+    }
+
+    fn check_lag(&mut self, lag: Lag, now: Instant) {
         let progress = self.progress;
         let start = self.info.start;
         lag_bounded::look(&self.info, lag, now, || progress.words(now, start), &mut self.check_log);
@@ -465,7 +497,8 @@ impl MirrorChecker {
             caught_up::finish(self.lag(now), permit, self.quiet, now, &why, &mut self.check_log);
         }
         if self.info.most_records.is_none() && self.info.longest.is_none() {
-            self.check_log.not_checked(Invariant::LagBounded, "the scenario sets no `lag` limit for the mirror");
+            self.check_log
+                .not_checked(Invariant::LagBounded, "neither --max-mirror-lag nor the mirror's `lag` sets a limit");
         }
         let is_ours = |report: &InvariantReport| match report.outcome {
             Outcome::NotExercised => report.judged > 0,

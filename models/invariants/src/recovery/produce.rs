@@ -39,6 +39,8 @@ pub(crate) struct Produce {
     blocked: ChunkedMap<ProcessId, Instant>,
     /// The time at which the producers stopped. No acknowledgements are expected after it.
     stopped: Option<Instant>,
+    /// Whether clients have been sent to another cluster. A producer that is down may then be running there.
+    is_redirected: bool,
 }
 
 impl Produce {
@@ -53,6 +55,7 @@ impl Produce {
             writers: vec![Vec::new(); partitions],
             blocked: ChunkedMap::new(),
             stopped: None,
+            is_redirected: false,
         }
     }
 
@@ -120,6 +123,10 @@ impl Produce {
         self.failing.retain(|(producer, _), _| *producer != process);
     }
 
+    pub(crate) fn on_redirect(&mut self) {
+        self.is_redirected = true;
+    }
+
     pub(crate) fn producers_stop(&mut self, at: Instant) {
         self.stopped = Some(at);
     }
@@ -152,7 +159,11 @@ impl Produce {
             } else {
                 self.waiting[partition]?
             };
-            let has_writer = writers.is_empty() || writers.iter().any(|writer| !roster.is_lost(*writer));
+            let has_writer = if self.is_redirected {
+                writers.iter().any(|writer| !roster.is_lost(*writer) && views.processes.is_up(*writer))
+            } else {
+                writers.is_empty() || writers.iter().any(|writer| !roster.is_lost(*writer))
+            };
             has_writer.then_some((last, partition, None))
         });
         // A transform writes to a partition only while it is assigned the matching input.

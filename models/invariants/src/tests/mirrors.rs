@@ -233,6 +233,16 @@ fn lag_is_bounded_in_records_and_in_time() {
 }
 
 #[test]
+fn a_lag_that_peaks_between_two_samples_counts() {
+    let mut mirror = Mirror::new();
+    mirror.acknowledged(0..1);
+    mirror.pass(30);
+    mirror.now += Span::from_ms(500);
+    mirror.copies(0..1, &[0]);
+    assert_eq!(mirror.finish(true).0, [Invariant::LagBounded]);
+}
+
+#[test]
 fn a_mirror_catches_up_when_the_faults_are_over() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..2);

@@ -98,6 +98,7 @@ impl Measured {
             }
             Figure::Availability => (impact.availability_ppm?, true),
             Figure::LostRecords => (impact.lost_records(), has_writes && self.has_final_logs),
+            Figure::LostCopies => (super::lost_copies(impact), has_writes && self.has_final_logs),
             Figure::SkippedRecords => (impact.skipped_records(), has_reads),
             Figure::UnreadRecords => (consumption.readers.values().map(|it| it.unread).max()?, has_reads),
             Figure::RereadRecords => (impact.reread_records, has_reads),

@@ -1,33 +1,64 @@
-//! Records that are in their partition's log, but that a transaction or a mirror has lost.
+//! Records that are in their partition's log, but that a transaction or a mirror has lost, and records that only a mirror
+//! has kept. Each cluster's summary counts what it lacks, and the run's only what no surviving cluster has.
 
 use faultline_scenario::mirror::Mirror;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
-use faultline_types::id::{ClusterId, FaultId, Topic, TopicPartition, ValueId};
+use faultline_types::id::{ClusterId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::config::OffsetReset;
 
 use super::cause::{CauseId, Symptom};
+use super::mirrors::Flow;
 use super::parts::TypedCause;
 use super::state::State;
 use super::{Impact, RecordLoss};
+use crate::timeline::errors::error_name;
 use crate::timeline::many;
 use crate::verdict::fates::Dropped;
-use crate::verdict::losses::{Acknowledged, Losses};
+use crate::verdict::losses::{Acknowledged, Losses, Lost};
 
-/// Adds these losses and their causes. `clusters` has the state and the logs of each cluster, by id, and `stalled_by` the
-/// faults behind the longest stall of each mirror.
-pub(super) fn add(
-    clusters: &[(&State, &Losses)],
-    stalled_by: &[ChunkedSet<FaultId>],
-    impact: &mut Impact,
-    causes: &mut Vec<TypedCause>,
-) {
+/// Adds these losses and their causes. `clusters` has the state and the logs of each cluster, by id.
+pub(super) fn add(clusters: &[(&State, &Losses)], flows: &[Flow], impact: &mut Impact, causes: &mut Vec<TypedCause>) {
     for (id, (state, logs)) in (0..).map(ClusterId).zip(clusters) {
         of_transactions(id, state, logs, impact, causes);
     }
-    for (mirror, faults) in clusters[0].0.scenario.mirrors.iter().zip(stalled_by) {
-        of_mirror(mirror, faults, clusters, impact, causes);
+    discount_mirrored(clusters, impact);
+    for (mirror, flow) in clusters[0].0.scenario.mirrors.iter().zip(flows) {
+        of_mirror(mirror, flow, clusters, impact, causes);
     }
+}
+
+/// Returns the number of acknowledged records that survive at only one end of a mirror.
+pub fn lost_copies(impact: &Impact) -> u64 {
+    let in_clusters: u64 = impact.clusters.iter().map(|cluster| cluster.lost.records).sum();
+    in_clusters.saturating_sub(impact.summary.lost.records)
+}
+
+/// Takes the records that a source has lost, and that a mirror's target still has, out of the run's total.
+fn discount_mirrored(clusters: &[(&State, &Losses)], impact: &mut Impact) {
+    let scenario = &clusters[0].0.scenario;
+    if scenario.mirrors.is_empty() || impact.summary.lost.records == 0 {
+        return;
+    }
+    let mut kept: ChunkedMap<(ClusterId, TopicPartition), ChunkedSet<ValueId>> = ChunkedMap::new();
+    for mirror in &scenario.mirrors {
+        let (partitions, copies) = scenario.mirrored(mirror);
+        for (partition, copy) in partitions.into_iter().zip(copies) {
+            kept.entry((mirror.from, partition)).or_default().extend(log(clusters[usize::from(mirror.to.0)].1, copy));
+        }
+    }
+
+    let mut counts: ChunkedMap<(ClusterId, TopicPartition), u64> = ChunkedMap::new();
+    for (id, (_, logs)) in (0..).map(ClusterId).zip(clusters) {
+        let dropped = logs.dropped().into_iter().map(|(partition, record, _)| (partition, record));
+        for (partition, record) in logs.missing().chain(dropped) {
+            if !kept.get(&(id, partition)).is_some_and(|values| values.contains(&record.value)) {
+                *counts.entry((id, partition)).or_default() += 1;
+            }
+        }
+    }
+    let worst = counts.iter().max_by_key(|(_, records)| **records).map(|((_, partition), _)| *partition);
+    impact.summary.lost = Lost { records: counts.values().sum(), partitions: counts.len() as u64, worst };
 }
 
 /// The summary already counts these records.
@@ -64,13 +95,13 @@ fn of_transactions(
 /// A mirror has lost the records that its target lacks although it has later ones.
 fn of_mirror(
     mirror: &Mirror,
-    faults: &ChunkedSet<FaultId>,
+    flow: &Flow,
     clusters: &[(&State, &Losses)],
     impact: &mut Impact,
     causes: &mut Vec<TypedCause>,
 ) {
     let scenario = &clusters[0].0.scenario;
-    let [(state, source), (_, target)] = [mirror.from, mirror.to].map(|id| clusters[usize::from(id.0)]);
+    let [(state, source), (target_state, target)] = [mirror.from, mirror.to].map(|id| clusters[usize::from(id.0)]);
     let (partitions, copies) = scenario.mirrored(mirror);
     for (partition, copy) in partitions.into_iter().zip(copies) {
         let copied: ChunkedSet<ValueId> = log(target, copy).collect();
@@ -81,17 +112,29 @@ fn of_mirror(
         passed.retain(|it| !(is_missing(it) && it.offset.is_some_and(|offset| source.is_removed(partition, offset))));
         let mut seen = ChunkedSet::new();
         passed.retain(|record| seen.insert(record.value));
-        passed.truncate(passed.iter().rposition(|record| !is_missing(record)).unwrap_or(0));
+        let dropped = flow.dropped(partition);
+        let is_passed =
+            |record: &&Acknowledged| !is_missing(record) || dropped.is_some_and(|(last, _)| last == record.value);
+        passed.truncate(passed.iter().rposition(is_passed).map_or(0, |last| last + 1));
         let starts_late = mirror.config.consumer.auto_offset_reset == OffsetReset::Latest;
-        let mut gaps = passed.into_iter().skip_while(|record| starts_late && is_missing(record)).filter(is_missing);
-        let Some(&first) = gaps.next() else { continue };
-        let records = gaps.count() as u64 + 1;
+        let gaps = Vec::from_iter(
+            passed.into_iter().skip_while(|record| starts_late && is_missing(record)).filter(is_missing),
+        );
+        let Some(&&first) = gaps.first() else { continue };
+        let records = gaps.len() as u64;
+        let is_deleted =
+            |record: &Acknowledged| record.offset.is_some_and(|offset| offset < source.log_start(partition));
+
+        let tolerance = dropped
+            .map(|(_, error)| format!("their sends failed with {}, and errors.tolerance=all", error_name(error)));
         let retention = format!("retention deleted them at the source first ({})", retention(partition.topic, state));
-        let (cause, why) = if target.has_shrunk(copy) {
+        let (cause, why) = if let Some(tolerance) = &tolerance {
+            (CauseId::SendError, tolerance.as_str())
+        } else if target.has_shrunk(copy) {
             (CauseId::IncompleteLeader, "a new leader at the target had fewer records than were committed")
         } else if source.has_shrunk(partition) {
             (CauseId::Truncation, "the source lost committed records and used their offsets again")
-        } else if first.offset.is_some_and(|offset| offset < source.log_start(partition)) {
+        } else if is_deleted(&first) {
             (CauseId::Retention, retention.as_str())
         } else {
             (CauseId::Stuck, "cause unknown")
@@ -101,17 +144,24 @@ fn of_mirror(
             scenario.name_of_mirror(mirror),
             state.topics.partition(partition)
         );
-        for summary in impact.clusters.get_mut(usize::from(mirror.to.0)).into_iter().chain([&mut impact.summary]) {
-            summary.lost.records += records;
-            summary.lost.partitions += 1;
-            summary.lost.worst.get_or_insert(copy);
+        if let Some(summary) = impact.clusters.get_mut(usize::from(mirror.to.0)) {
+            count(&mut summary.lost, copy, records);
         }
+        count(&mut impact.summary.lost, copy, gaps.iter().filter(|record| is_deleted(record)).count() as u64);
         let (cluster, text) = match cause {
-            CauseId::Retention => (mirror.from, state.faults.blame(text, faults.iter().copied())),
+            CauseId::Retention => (mirror.from, state.faults.blame(text, flow.stalled_by(state, target_state))),
             _ => (mirror.to, text.into()),
         };
         causes.push(TypedCause { cluster, ..TypedCause::new(cause, Symptom::LostRecords, first.at, text) });
         impact.losses.push(RecordLoss { cluster: mirror.to, partition: copy, records, causes: vec![cause], first });
+    }
+}
+
+fn count(lost: &mut Lost, partition: TopicPartition, records: u64) {
+    if records > 0 {
+        lost.records += records;
+        lost.partitions += 1;
+        lost.worst.get_or_insert(partition);
     }
 }
 

@@ -32,6 +32,7 @@ mod operations;
 pub mod parts;
 mod reads;
 mod recorder;
+pub mod records;
 mod retention;
 pub mod rto;
 pub mod served;
@@ -54,7 +55,9 @@ pub use applications::{ClientImpact, OffsetRange, RequestErrors};
 pub use cause::description as cause_description;
 pub use cause::{Cause, CauseId, Symptom};
 pub use diagnosis::Relief;
+pub use downstream_loss::lost_copies;
 pub use recorder::{Recorder, deleted_early, finish_with_table, stop_diagnosing, untested_faults};
+pub use retention::shortest_retention;
 pub use steps::StepResult;
 pub use transactions::{
     Ending, Explanation, FailedTransaction, FatalError, LsoStall, TransactionCounts, TransactionImpact,

@@ -30,6 +30,9 @@ use crate::verdict::losses::Losses;
 /// A reader that has been late for this long is not just working off a burst.
 const LASTING_DELAY: Span = Span::from_secs(20);
 
+/// A test of whether a consumer's application has read a record of a partition in another cluster.
+pub(super) type HasRead<'a> = &'a dyn Fn(ProcessId, TopicPartition, ValueId) -> bool;
+
 /// Follows every reader's position in every partition.
 #[derive(Clone, Debug)]
 pub(super) struct Reads {
@@ -476,13 +479,15 @@ impl Reads {
         mut self,
         now: Instant,
         losses: &Losses,
+        has_read: HasRead<'_>,
         state: &State,
     ) -> (Vec<ReadStall>, Vec<Skip>, Vec<TypedCause>) {
         let mut skips = Vec::new();
         for ((index, partition), cursor) in self.cursors.iter_mut() {
             let reader = &self.readers[index];
             let log = losses.readable_log(partition);
-            let is_due = |value: ValueId| !losses.ledger().is_void(value);
+            let consumer = cursor.consumer;
+            let is_due = |value: ValueId| !losses.ledger().is_void(value) && !has_read(consumer, partition, value);
             if let Some((_, since)) =
                 self.logs.get(partition).and_then(|it| it.unread(partition, cursor.unread, losses))
             {

@@ -32,7 +32,8 @@ use super::loss::LossCauses;
 use super::mirrors::Flow;
 use super::open::WorkloadEnd;
 use super::parts::{CauseTable, TypedCause};
-use super::reads::Reads;
+use super::reads::{HasRead, Reads};
+use super::records::{Account, RecordLedger};
 use super::served::Review;
 use super::slow::Promptness;
 use super::stall::{self, Episodes, SAMPLE, Samples};
@@ -68,6 +69,7 @@ pub struct Recorder {
     clients: Clients,
     handover: Handover,
     mirrors: Vec<Flow>,
+    pub(super) records: Option<RecordLedger>,
     steps: Steps,
     pub(super) promptness: Promptness,
     pub(super) workload_end: Option<WorkloadEnd>,
@@ -159,6 +161,7 @@ impl Recorder {
             clients,
             handover: Handover::new(scenario, &deployment),
             mirrors,
+            records: RecordLedger::if_needed(scenario, &deployment),
             steps: Steps::default(),
             promptness: Promptness::new(&deployment, start),
             workload_end: None,
@@ -175,6 +178,10 @@ impl Recorder {
 
     /// Handles an observation. Observations must arrive in time order.
     pub fn observe(&mut self, seen: &Observed) {
+        // Without inspections, as on real hosts, a mirror still needs both of its clusters at the same moment.
+        while !self.mirrors.is_empty() && self.next_inspection() < seen.at {
+            self.sample(None);
+        }
         self.clients.observe(seen);
         self.promptness.observe(seen);
         self.clusters.show(seen, Cluster::observe);
@@ -193,7 +200,21 @@ impl Recorder {
         }
     }
 
+    fn sample(&mut self, facts: Option<&dyn Facts>) {
+        let now = self.next_inspection();
+        for cluster in self.clusters.all_mut().iter_mut().filter(|cluster| cluster.next_sample == now) {
+            cluster.sample(facts);
+        }
+        for flow in &mut self.mirrors {
+            let source = self.clusters.of(flow.source);
+            flow.sample(&source.reads, &source.state, &self.clusters.of(flow.target).state, facts);
+        }
+    }
+
     fn observe_across_clusters(&mut self, seen: &Observed) {
+        if let Some(records) = &mut self.records {
+            records.observe(seen);
+        }
         let clusters = self.clusters.all_mut();
         for Cluster { applications, state, .. } in clusters.iter_mut() {
             applications.iter_mut().for_each(|applications| applications.observe_anywhere(seen, state));
@@ -262,6 +283,11 @@ impl Recorder {
         Consumption { readers: readers.collect(), mirrors: self.mirror_progress(now).collect() }
     }
 
+    pub(super) fn account(&self) -> Account {
+        let logs = Vec::from_iter(self.clusters.all().iter().map(|part| (&part.state, part.metrics.losses())));
+        self.records.as_ref().map(|records| records.account(&logs)).unwrap_or_default()
+    }
+
     fn mirror_progress(&self, now: Instant) -> impl Iterator<Item = MirrorProgress> {
         self.mirrors.iter().map(move |flow| {
             let source = self.clusters.of(flow.source);
@@ -282,6 +308,7 @@ impl Recorder {
         clusters: &[(String, CheckResults)],
     ) -> (Impact, CauseTable) {
         let deletions = self.early_deletions();
+        let mut account = self.account();
         let results_of = |index: usize| clusters.get(index).map_or(results, |(_, results)| results);
         let mirror_stalls = self.mirror_progress(now).flat_map(|mirror| mirror.stalls).collect();
         let state = |id| &self.clusters.of(id).state;
@@ -313,8 +340,8 @@ impl Recorder {
             losses: Vec::new(),
             duplicates: 0,
             read_stalls: mirror_stalls,
-            reread_records: 0,
-            skips: Vec::new(),
+            reread_records: account.reread,
+            skips: std::mem::take(&mut account.skips),
             failed_rebalances: 0,
             failed_elections: 0,
             metadata_stalls: Vec::new(),
@@ -332,14 +359,14 @@ impl Recorder {
             causes: Vec::new(),
         };
         let logs: Vec<_> = parts.iter().map(|part| (&part.state, part.metrics.losses())).collect();
-        let stalled_by: Vec<_> = self
-            .mirrors
-            .iter()
-            .map(|flow| flow.stalled_by(logs[usize::from(flow.source.0)].0, logs[usize::from(flow.target.0)].0))
-            .collect();
-        super::downstream_loss::add(&logs, &stalled_by, &mut impact, &mut causes);
-        let longest_reads =
-            (0..).zip(parts).filter_map(|(index, it)| it.finish(now, results_of(index), &mut impact, &mut causes));
+        super::downstream_loss::add(&logs, &self.mirrors, &mut impact, &mut causes);
+        causes.append(&mut account.causes);
+        let has_read = |consumer, partition, value| {
+            self.records.as_ref().is_some_and(|records| records.has_read(&account, consumer, partition, value))
+        };
+        let longest_reads = (0..)
+            .zip(parts)
+            .filter_map(|(index, it)| it.finish(now, results_of(index), &has_read, &mut impact, &mut causes));
         let longest_read = longest_reads.max_by_key(|(delay, _)| *delay).map(|(_, cause)| cause);
         // A reader that retention overtook has the same cause, with more detail.
         if causes.iter().all(|cause| cause.id != CauseId::Retention) {
@@ -390,14 +417,7 @@ impl Inspector for Recorder {
     }
 
     fn inspect(&mut self, facts: &dyn Facts) {
-        let now = self.next_inspection();
-        for cluster in self.clusters.all_mut().iter_mut().filter(|cluster| cluster.next_sample == now) {
-            cluster.sample(Some(facts));
-        }
-        for flow in &mut self.mirrors {
-            let source = self.clusters.of(flow.source);
-            flow.sample(&source.reads, &source.state, &self.clusters.of(flow.target).state, facts);
-        }
+        self.sample(Some(facts));
     }
 }
 
@@ -579,6 +599,7 @@ impl Cluster {
         mut self,
         now: Instant,
         checks: &CheckResults,
+        has_read: HasRead<'_>,
         impact: &mut Impact,
         found: &mut Vec<TypedCause>,
     ) -> Option<(Span, TypedCause)> {
@@ -658,7 +679,7 @@ impl Cluster {
         }
         impact.losses.extend(losses);
         impact.reread_records += self.reads.reread();
-        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), state);
+        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), has_read, state);
         let first_read = read_causes.iter().find(|cause| cause.explains == Symptom::ConsumerDelay);
         let first_read = first_read.map(|cause| TypedCause { cluster: self.id, ..cause.clone() });
         let longest_read = read_stalls.iter().map(|stall| stall.delay).max().zip(first_read);

@@ -1,5 +1,6 @@
 //! The rule by which retention deleted a record. No observation names it, so it follows from the record's age.
 
+use faultline_scenario::Scenario;
 use faultline_types::id::{ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::{BrokerConfig, TimestampType};
 use faultline_types::kafka::dynamic_config::overlay;
@@ -93,6 +94,25 @@ pub(super) fn only_by_time(topic: Topic, state: &State) -> Option<Span> {
     let limits = ["retention.ms", "retention.bytes", "log.retention.ms", "log.retention.bytes"];
     let is_changed = limits.iter().any(|name| state.operations.setter(name, topic, None).is_some());
     if is_changed || config.log_retention_bytes >= 0 { None } else { time_limit(&config) }
+}
+
+/// Returns the shortest time for which a cluster keeps the records of any of these partitions. A limit on the size counts
+/// at the workload's mean rate.
+pub fn shortest_retention(cluster: &Scenario, partitions: &[TopicPartition]) -> Option<Span> {
+    let (workload, broker) = (&cluster.workload, cluster.cluster.kafka.brokers.first()?);
+    let bytes_per_second = u64::from(workload.records_per_second) * u64::from(workload.record_size);
+    let of_partition = (bytes_per_second / u64::from(workload.partition_count().max(1))).max(1);
+    let mut limits = Vec::new();
+    for partition in partitions.iter().filter(|partition| partition.partition == 0) {
+        let own = workload.spec(partition.topic);
+        let config = own.map_or_else(|| broker.config.clone(), |own| overlay(&broker.config, &own.properties));
+        if config.log_cleanup_policy.deletes {
+            limits.extend(time_limit(&config));
+            let size = u64::try_from(config.log_retention_bytes).ok();
+            limits.extend(size.map(|bytes| Span::from_secs(1) * (bytes / of_partition)));
+        }
+    }
+    limits.into_iter().min()
 }
 
 /// `KafkaConfig.logRetentionTimeMillis`: the finest unit that is set counts, and a negative value means no limit.

@@ -346,6 +346,8 @@ impl State {
                 self.failed_dirs.insert(process, self.acting_fault(faults::DISK_ERRORS, process));
             }
             Observation::MirrorTaskFailed { error, .. } => _ = self.failed_tasks.insert(process, *error),
+            // An operator restarts all failed tasks of a worker together.
+            Observation::MirrorBegins { .. } if self.restarts_tasks(process) => _ = self.failed_tasks.remove(&process),
             Observation::MirrorTasks { held_back: Some(_), .. } => _ = self.withholding.insert(process),
             Observation::MirrorTasks { .. } => _ = self.withholding.remove(&process),
             Observation::MemberRemoved { reason, .. } if *reason != RemovalReason::Left => {

@@ -259,9 +259,20 @@ impl Reason {
                 name(client)
             ),
             Self::TaskFailed { worker, error } => format!(
-                "A task of {} had failed with {}, and MirrorMaker does not restart a failed task.",
+                "A task of {} had failed with {}, and {}.",
                 name(worker),
-                if *error == ErrorCode::MessageTooLarge { TOO_LARGE.to_owned() } else { error.name() }
+                match (*error, state.exceeded_request_size(*worker)) {
+                    (ErrorCode::MessageTooLarge, Some(size)) => {
+                        format!("RecordTooLargeException (max.request.size={size} in the mirror's producer)")
+                    }
+                    (ErrorCode::MessageTooLarge, None) => TOO_LARGE.to_owned(),
+                    _ => error.name(),
+                },
+                if state.restarts_tasks(*worker) {
+                    "autoRestart acts only every 2 min, with a growing backoff"
+                } else {
+                    "MirrorMaker does not restart a failed task"
+                }
             ),
             Self::TasksWithheld(delay) => format!(
                 "A worker had left, and the workers' leader withheld its tasks (scheduled.rebalance.max.delay.ms={delay})."

@@ -68,10 +68,7 @@ pub fn line(worker: &str, what: &Observation) -> Option<String> {
         }
         Observation::MirrorTasks { .. } => format!("{worker} is idle: it has no tasks"),
         Observation::MirrorTaskFailed { task, error } => {
-            format!(
-                "task {task} of {worker} failed with {}; it stays down until the worker restarts",
-                error_name(*error)
-            )
+            format!("task {task} of {worker} failed with {}; it stays down until it is restarted", error_name(*error))
         }
         _ => return None,
     })

@@ -151,7 +151,7 @@ impl TopicNames {
         clusters.flat_map(|(id, names)| (0..).map(Topic).zip(names).map(move |(topic, name)| (id, topic, &**name)))
     }
 
-    /// Returns a topic's name: `orders`, or `A.orders` for a remote topic.
+    /// Returns a topic's name: `orders`, or `east.orders` for a remote topic.
     pub fn topic(&self, topic: Topic) -> String {
         self.own_name(topic).unwrap_or_else(|| topic.name())
     }
@@ -175,8 +175,9 @@ impl TopicNames {
 
     fn own_name(&self, topic: Topic) -> Option<String> {
         let cluster = usize::from(topic.source().unwrap_or(self.cluster).0);
-        let name = self.table.as_ref()?.topics.get(cluster)?.get(usize::from(topic.original().0))?;
-        Some(topic.name().split_once('.').map_or_else(|| name.clone(), |(alias, _)| format!("{alias}.{name}")))
+        let table = self.table.as_ref()?;
+        let name = table.topics.get(cluster)?.get(usize::from(topic.original().0))?;
+        Some(if topic.source().is_some() { format!("{}.{name}", table.origins[cluster].0) } else { name.clone() })
     }
 
     fn own_name_for(&self, word: &str) -> Option<String> {
@@ -248,8 +249,8 @@ mod tests {
 
     #[test]
     fn a_remote_topic_has_the_name_from_its_source() {
-        assert_eq!(names().message("east: topic-0-1 and A.topic-1-0"), "east: audit-1 and A.orders-0");
+        assert_eq!(names().message("east: topic-0-1 and A.topic-1-0"), "east: audit-1 and west.orders-0");
         let remote = Topic(0).mirrored_from(ClusterId(1)).unwrap();
-        assert_eq!(names().partition(TopicPartition { topic: remote, partition: 2 }), "B.audit-2");
+        assert_eq!(names().partition(TopicPartition { topic: remote, partition: 2 }), "east.audit-2");
     }
 }

@@ -22,6 +22,7 @@ use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, Topic, TopicParti
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::cleanup::messages::as_produce;
 use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::connect::has_source_worker;
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::observation::{Observation, Observed};
@@ -552,7 +553,7 @@ pub(super) fn checker_config(scenario: &Scenario, deployment: &Deployment, start
     let offsets_factor = brokers.first().map_or(1, |b| b.config.offsets_topic_replication_factor);
     // The offsets topic exists only if there is a group. Mirror workers form a group in their target cluster, and the
     // workers that write heartbeats form another in the source cluster.
-    let beats = |mirror: &Mirror| mirror.from == deployment.cluster && mirror.config.connect.emit_heartbeats_enabled;
+    let beats = |mirror: &Mirror| mirror.from == deployment.cluster && has_source_worker(&mirror.config.connect);
     let has_workers = scenario.mirrors.iter().any(|mirror| mirror.to == deployment.cluster || beats(mirror));
     let has_groups = has_workers || !workload.groups().is_empty();
     let count = if has_groups { offsets_partitions as u16 } else { 0 };

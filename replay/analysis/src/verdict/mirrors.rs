@@ -1,13 +1,14 @@
 //! Routes observations to each mirror's checker.
 
 use faultline_invariants::{
-    Invariant, InvariantReport, MirrorChecker, MirrorFigures, MirrorInfo, Outcome, waive_catch_up,
+    Invariant, InvariantReport, MirrorChecker, MirrorFigures, MirrorInfo, Outcome, tolerate_errors, waive_catch_up,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::mirror::Mirror;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::id::{ClusterId, ProcessId};
+use faultline_types::kafka::connect::Tolerance;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
@@ -22,6 +23,8 @@ const CHECKPOINT_DELAY: Span = Span::from_secs(10);
 /// Time allowed for workers to recover, in addition to the scheduled rebalance delay: two minutes of TCP
 /// retransmission, a rebalance, and the backlog.
 const RECOVERY: Span = Span::from_secs(240);
+/// Further time for the third automatic restart of a failed task: its backoff, and a reconciliation.
+const AUTO_RESTART: Span = Span::from_secs(480);
 
 /// A process's role in a mirror.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,6 +88,8 @@ impl MirrorRunChecker {
             };
             let (partitions, copies) = scenario.mirrored(mirror);
             let held_back = Span::from_ms(mirror.config.connect.scheduled_rebalance_max_delay_ms.into());
+            let start_up = Span::from_ms(mirror.config.connect.deployment_start_up_ms.into()) * 2;
+            let restart = if mirror.config.connect.deployment_auto_restart { AUTO_RESTART } else { Span::ZERO };
             let info = MirrorInfo {
                 partitions,
                 copies,
@@ -94,10 +99,14 @@ impl MirrorRunChecker {
                 lag_max: mirror.config.connect.offset_lag_max,
                 translated_within: Span::from_secs(mirror.config.connect.emit_checkpoints_interval_seconds.into()) * 2
                     + CHECKPOINT_DELAY,
-                recovery: held_back + RECOVERY,
+                recovery: held_back + start_up + restart + RECOVERY,
                 known_breaches: scenario.expect.known_breaches.clone(),
                 start,
             };
+            let mut checker = MirrorChecker::new(info);
+            if mirror.config.connect.errors_tolerance == Tolerance::All {
+                tolerate_errors(&mut checker);
+            }
             let workers = deployment.processes.iter().filter(|it| part(it) == Part::Worker).map(|it| it.id).collect();
             let load = Load::of(&scenario.seen_from(mirror.from).workload);
             Self {
@@ -105,7 +114,7 @@ impl MirrorRunChecker {
                 name: scenario.name_of_mirror(mirror),
                 target: mirror.to,
                 parts: deployment.processes.iter().map(part).collect(),
-                checker: MirrorChecker::new(info),
+                checker,
                 limit: scenario.phases.quiet_limit,
                 quiet: None,
                 permanent: PermanentFaults::new(deployment, load, |process| {

@@ -23,6 +23,8 @@ pub struct Measurements {
     pub sessions_ms: BTreeMap<String, (u32, u32)>,
     /// The time that each broker needed for its last start.
     pub start_ups: Vec<Span>,
+    /// For each mirror, the time that each of its workers needed for its last start.
+    pub worker_start_ups: Vec<Vec<Span>>,
 }
 
 impl Measurements {
@@ -38,6 +40,26 @@ impl Measurements {
             lines.push(Note::Measured.line(&format!("a broker starts in {} (scenario: {assumed})", range(measured))));
         } else {
             lines.push(format!("not measured: the brokers' start-up; the scenario assumes {assumed}"));
+        }
+        lines.extend(self.apply_worker_start_ups(scenario));
+        lines
+    }
+
+    fn apply_worker_start_ups(&self, scenario: &mut Scenario) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (index, measured) in self.worker_start_ups.iter().enumerate() {
+            let name = scenario.name_of_mirror(&scenario.mirrors[index]);
+            if measured.is_empty() {
+                lines.push(format!("not measured: the start-up of the workers of mirror {name}"));
+                continue;
+            }
+            let mean_ms = measured.iter().map(|span| span.as_ms()).sum::<u64>() / measured.len() as u64;
+            let mean = rounded(Span::from_ms(mean_ms));
+            let config = &mut scenario.mirrors[index].config;
+            lines.push(match config.set("deployment.start.up.ms", &mean.as_ms().to_string()) {
+                Ok(()) => Note::Measured.line(&format!("a worker of mirror {name} starts in {}", show(mean))),
+                Err(_) => format!("not used: a worker of mirror {name} took {} to start", show(mean)),
+            });
         }
         lines
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_scenario::deployment::Deployment;
+use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_types::time::Span;
 
 use super::built_in::{BuiltIn, ONLY, ask};
@@ -16,7 +16,7 @@ use crate::observe::watch::Observers;
 use crate::plan::calibrate::Measurements;
 use crate::script;
 
-/// Measures round trips, ZooKeeper's session limits and the brokers' start-up times.
+/// Measures round trips, ZooKeeper's session limits and the start-up times of brokers and mirror workers.
 ///
 /// # Errors
 /// The run lacks an observer, one cannot be started, or the user interrupts.
@@ -45,14 +45,19 @@ pub fn measure(subject: &Subject<'_>, built_in: &BuiltIn, frontend: &mut dyn Des
         all.sessions_ms.extend(sessions_ms);
         all.round_trips.insert(id, round_trips_us.into_iter().map(|(name, us)| (name, Span::from_us(us))).collect());
     }
-    all.start_ups = start_ups(&deployment, inventory)?;
+    let brokers = Vec::from_iter(deployment.brokers().map(|(_, id)| deployment.name(id)));
+    all.start_ups = start_ups(&brokers, inventory)?;
+    for index in 0..scenario.mirrors.len() {
+        let works = |it: &&Process| matches!(it.kind, ProcessKind::Mirror { mirror, .. } if mirror == index);
+        let workers = Vec::from_iter(deployment.processes.iter().filter(works).map(|it| it.name.as_str()));
+        all.worker_start_ups.push(start_ups(&workers, inventory)?);
+    }
     Ok(all)
 }
 
-/// Asks the brokers' hosts for the length of their last start. A host that cannot say is left out.
-fn start_ups(deployment: &Deployment, inventory: &Inventory) -> Result<Vec<Span>, Trouble> {
-    let brokers = Vec::from_iter(deployment.brokers().map(|(_, id)| deployment.name(id)));
-    let hosts = inventory.hosts.iter().filter(|host| brokers.iter().any(|name| host.service(name).is_some()));
+/// Asks the hosts of some processes for the length of their last start. A host that cannot say is left out.
+fn start_ups(processes: &[&str], inventory: &Inventory) -> Result<Vec<Span>, Trouble> {
+    let hosts = inventory.hosts.iter().filter(|host| processes.iter().any(|name| host.service(name).is_some()));
     let mut hosts = Hosts::open(hosts.map(|host| (host, script::cleanup_script(host))).collect())
         .map_err(|error| failure(&error))?;
 
@@ -60,7 +65,7 @@ fn start_ups(deployment: &Deployment, inventory: &Inventory) -> Result<Vec<Span>
     for answered in hosts.ask("start_ups", RESPONSE_TIMEOUT) {
         for (name, centiseconds) in answered.answer.lines.iter().filter_map(|line| line.split_once(' ')) {
             if let Ok(centiseconds) = centiseconds.parse::<u32>()
-                && brokers.contains(&name)
+                && processes.contains(&name)
             {
                 lengths.push(Span::from_ms(u64::from(centiseconds) * 10));
             }

@@ -39,10 +39,12 @@ pub enum Fact {
     UncleanElection,
     /// The producers' `acks`.
     Acks,
+    /// The topics and groups that the cluster's mirrors select.
+    Mirrored,
 }
 
 impl Fact {
-    /// All facts.
+    /// The facts that every cluster has.
     pub const ALL: [Self; 8] = [
         Self::Nodes,
         Self::Sites,
@@ -55,7 +57,7 @@ impl Fact {
     ];
 
     /// Each fact with its name in scenario files, reports and JSON.
-    pub const WORDS: [(&str, Self); 8] = [
+    pub const WORDS: [(&str, Self); 9] = [
         ("nodes", Self::Nodes),
         ("sites", Self::Sites),
         ("quorum", Self::Quorum),
@@ -64,6 +66,7 @@ impl Fact {
         ("min-isr", Self::MinIsr),
         ("unclean-election", Self::UncleanElection),
         ("acks", Self::Acks),
+        ("mirrored", Self::Mirrored),
     ];
 
     /// Returns its name.

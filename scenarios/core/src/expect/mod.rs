@@ -273,5 +273,7 @@ words!(
         UnknownTransactions = "unknown_transactions", Count;
         /// Fatal errors of transactional producers.
         FatalErrors = "fatal_errors", Count;
+        /// Acknowledged records that survive at only one end of a mirror.
+        LostCopies = "lost_copies", Count;
     }
 );

@@ -15,7 +15,11 @@ const LIMITED: When = Below(i32::MAX as u64);
 pub(super) const OF_FAILOVER: &[Row] = &[
     ("partitioner.availability.timeout.ms", IsNot("0"), "partitioning around unavailable brokers"),
     ("emit.offset-syncs.enabled", Is("false"), "mirroring without offset syncs"),
-    ("offset-syncs.topic.location", Is("target"), "offset syncs in the target cluster"),
+    ("config.storage.replication.factor", Is("1"), "the loss of Connect's configuration topic"),
+    ("connect.protocol", Is("eager"), "eager rebalancing of Connect workers"),
+    ("transforms", Set, "transformations of mirrored records"),
+    ("topic.filter.class", CustomClass, "a custom filter of mirrored topics"),
+    ("group.filter.class", CustomClass, "a custom filter of mirrored groups"),
     ("zookeeper.metadata.migration.enable", TRUE, "ZooKeeper to KRaft migration"),
     ("quota.producer.default", LIMITED, "quotas"),
     ("quota.consumer.default", LIMITED, "quotas"),

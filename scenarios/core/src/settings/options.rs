@@ -8,6 +8,7 @@ use faultline_types::zk::config::ZooKeeperConfig;
 
 use super::{Refusal, clients, summarize, topics};
 use crate::clients::CLIENT;
+use crate::mirror::MAX_WORKERS;
 use crate::scenario::Scenario;
 
 /// Producer options whose default is overridden if it conflicts with other options, as (option, requirement).
@@ -17,6 +18,8 @@ pub(super) const OVERRIDDEN: [(&str, &str); 2] = [
 ];
 
 const MIRROR: &str = "mirror.";
+/// The number of workers of each mirror.
+const WORKERS: &str = "mirror.workers";
 const NO_PRODUCERS: &str = "the scenario has no producers";
 
 /// Kind of process that has an option.
@@ -162,13 +165,28 @@ pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(),
 /// Sets an option of every mirror. `mirror.` may be left out if no other process has an option of that name.
 pub(super) fn set_in_mirrors(scenario: &mut Scenario, key: &str, value: &str) -> Result<(), Refusal> {
     let name = key.strip_prefix(MIRROR).unwrap_or(key);
-    if !MirrorConfig::table().iter().any(|(known, _)| known == name) {
+    if key != WORKERS && !MirrorConfig::table().iter().any(|(known, _)| known == name) {
         return Err(Refusal::Unknown);
     }
     if scenario.mirrors.is_empty() {
         return Err(Refusal::NotApplicable("this is a MirrorMaker option, and the scenario has no mirrors".to_owned()));
     }
+    if key == WORKERS {
+        return set_workers(scenario, value).map_err(refusal);
+    }
     scenario.mirrors.iter_mut().try_for_each(|mirror| mirror.config.set(name, value)).map_err(refusal)
+}
+
+/// Sets the number of workers. Further ones share the hosts of the present ones.
+fn set_workers(scenario: &mut Scenario, value: &str) -> Result<(), OptionError> {
+    let Ok(count @ 1..=MAX_WORKERS) = value.trim().parse() else {
+        let expected = format!("a number from 1 to {MAX_WORKERS}");
+        return Err(OptionError::Invalid { name: WORKERS, value: value.to_owned(), expected });
+    };
+    for mirror in &mut scenario.mirrors {
+        mirror.workers = mirror.workers.iter().copied().cycle().take(count).collect();
+    }
+    Ok(())
 }
 
 pub(super) fn refusal(error: OptionError) -> Refusal {

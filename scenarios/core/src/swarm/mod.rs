@@ -288,6 +288,8 @@ impl Swarm {
                 migration::add_runbook(generated, &configuration, seed);
             } else if self.is_harsh() {
                 style::add_permanent_loss(generated, self.profile, &configuration, seed);
+            } else if self.configuration.is_generated() {
+                mirrors::add_failover(generated, &configuration, seed);
             }
         });
         if self.migrates() && schedule.end() > configuration.phases.faults {
@@ -323,7 +325,7 @@ fn generate_clusters(base: &Scenario, config_number: u64) -> Scenario {
     let between =
         base.topology.links.first().map_or_else(|| Netem::delay(Span::from_ms(10)), |link| link.netem.clone());
     let mut scenario = Scenario::joined(base.cluster_ids().map(one).collect(), &between);
-    scenario.mirrors = mirrors::generate(base, &scenario, config_number);
+    mirrors::generate(base, &mut scenario, config_number);
     scenario
 }
 

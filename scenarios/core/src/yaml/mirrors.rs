@@ -6,14 +6,12 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 
 use super::cluster::{apply_named, host_of};
 use super::fields::{Item, unknown};
-use crate::mirror::{LagBound, Mirror};
+use crate::mirror::{LagBound, MAX_WORKERS, Mirror, offset_syncs};
 use crate::not_simulated::first_few;
 use crate::scenario::Scenario;
 
 /// Values of the key `begins`, each with whether it puts the workers on standby.
 pub(in crate::yaml) const START_MODES: &[(&str, bool)] = &[("at-once", false), ("by-hand", true)];
-/// Maximum number of workers per flow.
-const MAX_WORKERS: usize = 100;
 
 /// All flows between the clusters of `scenario`.
 pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> Vec<Mirror> {
@@ -23,6 +21,8 @@ pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> Vec<Mirror> {
         if mirrors.iter().any(|other| (other.from, other.to) == (mirror.from, mirror.to)) {
             let name = scenario.name_of_mirror(&mirror);
             item.error(format!("the mirror {name} is already defined; list all its worker hosts in one entry"));
+        } else if mirrors.iter().any(|other| offset_syncs(other) == offset_syncs(&mirror)) {
+            item.error("opposite mirrors with different values of `offset-syncs.topic.location` are not simulated");
         }
         mirrors.push(mirror);
     }

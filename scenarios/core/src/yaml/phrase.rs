@@ -2,7 +2,7 @@
 //!
 //! A phrase is translated to an entry of `schedule`, so the tables of faults and steps define what is valid.
 
-use faultline_types::id::Topic;
+use faultline_types::id::{ClusterId, Topic};
 use faultline_types::time::Span;
 
 use super::faults::{Entries, Targets};
@@ -14,6 +14,7 @@ use crate::nearest::{after_hint, hint};
 use crate::operation::table::StepKind;
 use crate::scenario::Scenario;
 use crate::schedule::{FOREVER, Planned};
+use crate::standby;
 use crate::units::{PERMANENT, parse_span, show_span};
 use crate::wan::{CUT_AT, PERMANENT_PHASE};
 
@@ -23,6 +24,7 @@ pub const FORM: &str = "KIND [TARGET...] [FIELD=VALUE...] [at SPAN] [for SPAN]";
 const DEFAULT_LENGTH: Span = Span::from_secs(60);
 /// Words that select a target together with the next word.
 const SELECTORS: [&str; 3] = ["host-of", "leader-of", "coordinator-of"];
+const FAIL_OVER: &str = "fail-over";
 const COORDINATOR_HINT: &str =
     "\nName the group: `coordinator of NAME`. `--set group.id=NAME` gives the consumers a group.";
 
@@ -32,6 +34,7 @@ const COORDINATOR_HINT: &str =
 /// # Errors
 /// Returns the first invalid phrase, with the problem and what would be valid.
 pub fn add<'a>(scenario: &mut Scenario, phrases: &'a [String]) -> Result<(), (&'a str, String)> {
+    let has_new_standby = prepare_failover(scenario, phrases)?;
     let mut unbounded = scenario.clone();
     unbounded.phases.faults = FOREVER;
     let targets = Targets::new(&unbounded);
@@ -55,7 +58,35 @@ pub fn add<'a>(scenario: &mut Scenario, phrases: &'a [String]) -> Result<(), (&'
         scenario.phases.faults = scenario.phases.faults.max(end);
         scenario.faults.push(planned);
     }
+    if has_new_standby {
+        let departures = Vec::from_iter(scenario.faults.iter().flat_map(|fault| standby::departures(scenario, fault)));
+        for planned in departures {
+            scenario.phases.faults = scenario.phases.faults.max(planned.end());
+            scenario.faults.push(planned);
+        }
+    }
     Ok(())
+}
+
+/// Gives the target of a failover the clients of its source, if no cluster has standby clients. Returns whether it did.
+fn prepare_failover<'a>(scenario: &mut Scenario, phrases: &'a [String]) -> Result<bool, (&'a str, String)> {
+    let Some(phrase) = phrases.iter().find(|phrase| kind_of(phrase) == FAIL_OVER) else { return Ok(false) };
+    if scenario.mirrors.is_empty() || standby::find(scenario).is_some() {
+        return Ok(false);
+    }
+
+    let is_named = |id: &ClusterId| phrase.split([' ', '=']).any(|word| Some(word) == scenario.name_of_cluster(*id));
+    let target = scenario.cluster_ids().find(is_named).unwrap_or(scenario.mirrors[0].to);
+    let Some(mirror) = scenario.mirrors.iter().find(|mirror| mirror.to == target).cloned() else {
+        let example = scenario.name_of_cluster(scenario.mirrors[0].to).unwrap_or_default();
+        return Err((phrase, format!("expected the target of a mirror, as in `{FAIL_OVER} {example}`")));
+    };
+    standby::add(scenario, &mirror);
+    standby::await_checkpoints(scenario, &mirror);
+    if phrases.iter().any(|phrase| kind_of(phrase) == "fail-back") {
+        standby::add_failback_mirror(scenario);
+    }
+    Ok(true)
 }
 
 /// Returns the name of a phrase's fault or step, however it is spelt.
@@ -282,6 +313,10 @@ fn set_targets(scenario: &Scenario, kind: &Kind, words: &[&str], entry: &mut Ent
         (Hits::Process, []) if !entry.has("process") => example("broker1"),
         (Hits::Host, []) if !entry.has("host") => example(site),
         (Hits::Route, []) if !entry.has("from") && !entry.has("between") => example(site),
+        (Hits::Cluster, []) if kind.word == FAIL_OVER && !entry.has("cluster") && !scenario.others.is_empty() => {
+            let target = standby::find(scenario).unwrap_or(scenario.cluster_id);
+            entry.set("cluster", scalar(scenario.name_of_cluster(target).unwrap_or_default()))
+        }
         (_, []) => Ok(()),
         (Hits::Process, ["leader"]) if !Targets::new(scenario).is_process("leader") => Err(format!(
             "name the leader, as in `{0} leader-of {1}-0`, `{0} controller` or `{0} zk-leader`",
@@ -312,6 +347,7 @@ fn set_targets(scenario: &Scenario, kind: &Kind, words: &[&str], entry: &mut Ent
             Err("expected `A` (against all others), `A B` or `A to B`; join the places of one end with commas"
                 .to_owned())
         }
+        (Hits::Cluster, [name]) if !scenario.others.is_empty() => entry.set("cluster", scalar(name)),
         (Hits::Cluster, _) => Err(format!("`{}` takes no target", kind.word)),
     }
 }

@@ -144,10 +144,13 @@ check_background() { # reports failures that no command was waiting for
 # -- Verification after the rollback. It needs no record of the run, so it also works after a reboot.
 
 stat_field() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f $(($2 - 2)); } # PID NUMBER, as in proc(5)
+thread_start() { sed -n "s/.*($2) //p" "/proc/$1"/task/*/stat | cut -d ' ' -f 20 | sort -n | head -n 1; } # PID NAME
 start_ups() { # prints each Kafka process, and the centiseconds from its start to that of its first request thread
     for process in ${MUST_RUN:-}; do
         id=$(service "$process" pid) && born=$(stat_field "$id" 22) && [ -n "$born" ] || continue
-        ready=$(sed -n 's/.*(data-plane-kafk) //p' "/proc/$id"/task/*/stat | cut -d ' ' -f 20 | sort -n | head -n 1)
+        ready=$(thread_start "$id" data-plane-kafk)
+        # A Connect worker starts its heartbeat thread when it first joins its group.
+        [ -n "$ready" ] || ready=$(thread_start "$id" kafka-coordinat)
         [ -z "$ready" ] || say "$process $((ready - born))"
     done
 } 2>/dev/null

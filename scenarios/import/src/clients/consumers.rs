@@ -3,7 +3,7 @@
 use faultline_scenario::NotSimulated;
 use faultline_scenario::scenario::Scenario;
 use faultline_types::id::{Group, HostId};
-use faultline_types::kafka::config::{ConsumerConfig, ReplicaSelector, Text};
+use faultline_types::kafka::config::{ConsumerConfig, OffsetReset, ReplicaSelector, Text};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::options::OptionValue as _;
 
@@ -32,6 +32,12 @@ pub(super) fn apply(scenario: &mut Scenario, settings: &Settings<'_>, findings: 
     let Scenario { cluster, workload, .. } = scenario;
     if settings.is_librdkafka {
         workload.consumers.iter_mut().for_each(|entry| entry.set_client(&cluster.kafka, ClientProfile::Librdkafka));
+    }
+    // The clients' default decides what they skip at a failover.
+    if !settings.given.is_empty() && !scenario.mirrors.is_empty() {
+        for entry in &mut scenario.workload.consumers {
+            entry.config.auto_offset_reset = OffsetReset::Latest;
+        }
     }
     for setting in &settings.given {
         match setting.name.as_str() {

@@ -4,14 +4,19 @@
 //! same ZooKeeper. For a cluster without broker files, only its address is known.
 
 mod options;
+pub(super) mod strimzi;
+mod values;
 
-use faultline_scenario::mirror::{LagBound, Mirror};
+use faultline_scenario::mirror::{LagBound, MAX_WORKERS, Mirror, offset_syncs};
+use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
 use faultline_scenario::topology::SiteId;
 use faultline_types::id::{ClusterId, HostId};
+use faultline_types::kafka::connect::{MirrorConfig, MirrorMode};
+use faultline_types::options::OptionValue;
 use faultline_types::time::Span;
 
-use self::options::{File, Flow};
+use self::options::{Ends, File, Flow};
 use super::Findings;
 use super::copies::{is_reached, shares_port};
 use super::separate::Group;
@@ -21,6 +26,10 @@ use super::source::Source;
 pub(super) const CROSS_CLUSTER_DELAY: Span = Span::from_ms(15);
 /// Number of brokers assumed behind a single bootstrap address, which is probably a load balancer.
 const UNKNOWN_BROKERS: usize = 3;
+/// Time in which a restarted worker's JVM starts and scans its plugins, as a worker of the lab did.
+const WORKER_START_UP_MS: u32 = 15_000;
+/// The words by which a report finds the warning about a flow that selects no topic.
+pub const MIRRORS_NOTHING: &str = "mirrors none of";
 
 /// A cluster as declared in the file.
 #[derive(Debug)]
@@ -191,7 +200,7 @@ fn unknown(source: &Source, cluster: &Named, findings: &mut Findings) -> Vec<Sou
 }
 
 impl Flows {
-    /// Returns the enabled flows, each with a worker in its target's site.
+    /// Returns the enabled flows, with their workers next to their targets.
     pub(super) fn mirrors(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
         let mut found = Findings::default();
         let mirrors = self.enabled(scenario, &mut found);
@@ -205,33 +214,114 @@ impl Flows {
 
     fn enabled(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
         let Self { source, clusters, .. } = self;
-        let mut mirrors = Vec::new();
+        let (mut mirrors, mut is_any_enabled) = (Vec::new(), false);
         let aliases: Vec<&str> = clusters.iter().map(|cluster| cluster.alias.as_str()).collect();
         let mut file = File::new(source, &aliases);
         let pairs = (0..clusters.len()).flat_map(|from| (0..clusters.len()).map(move |to| (from, to)));
         for (from, to) in pairs.filter(|(from, to)| from != to) {
             let flow = Flow { from: aliases[from], to: aliases[to] };
-            if !file.enables(flow) {
+            if !file.enables(flow) || source.connect.is_some_and(|connect| connect.workers == 0) {
                 continue;
             }
-            let ends = (ClusterId(clusters[from].part as u8), ClusterId(clusters[to].part as u8));
-            let target = scenario.seen_from(ends.1).cluster.kafka;
-            let topics = scenario.seen_from(ends.0).workload.named_topics;
-            let config = file.read(flow, scenario.mirror_defaults(ends.1), &topics, &target, findings);
-            let (from, to) = ends;
-            let host = worker_host(scenario, to, findings, source);
-            let mirror = Mirror { from, to, workers: vec![host], config, lag: LagBound::default(), stands_by: false };
+            is_any_enabled = true;
+            let [from, to] = [from, to].map(|index| ClusterId(clusters[index].part as u8));
+            let mut mirror = self.unconfigured(scenario, from, to);
+            let release = scenario.client_release_of_mirror(&mirror);
+            let is_since_4 = release.is_some_and(|release| release.rules().supported_version.major >= 4);
+            let ends = Ends { source: scenario.seen_from(from), target: scenario.seen_from(to), is_since_4 };
+            mirror.config = file.read(flow, mirror.config, &ends, findings);
+            if scenario.mirrored(&mirror).0.is_empty() {
+                findings.warn(source.place(&format!("{flow}.topics")), copies_nothing(flow, &ends.source));
+                continue;
+            }
+
+            mirror.workers = self.workers(scenario, to, findings);
             check(source, scenario, &mirror, findings);
             mirrors.push(mirror);
         }
         file.report_unread(findings);
-        if mirrors.is_empty() && findings.errors.is_empty() {
+        if !is_any_enabled && source.connect.is_none() && findings.errors.is_empty() {
             let example = format!("{}->{}.enabled = true", aliases[0], aliases[1]);
             findings
                 .error(source.place("clusters"), format!("no flow is enabled; expected a line such as `{example}`"));
         }
         mirrors
     }
+
+    /// Returns a flow with the defaults of its deployment, and without workers.
+    fn unconfigured(&self, scenario: &Scenario, from: ClusterId, to: ClusterId) -> Mirror {
+        let mut config = scenario.mirror_defaults(to);
+        if let Some(connect) = self.source.connect {
+            if let Some(release) = connect.release {
+                config = MirrorConfig {
+                    client_version: Some(release.to_string()),
+                    ..MirrorConfig::of_release(Some(release))
+                };
+            }
+            config.connect.deployment_mode = MirrorMode::Connect;
+        }
+        config.connect.deployment_start_up_ms = WORKER_START_UP_MS;
+        Mirror { from, to, workers: Vec::new(), config, lag: LagBound::default(), stands_by: false }
+    }
+
+    /// Returns a host for each worker. Pods are spread over the target's sites.
+    fn workers(&self, scenario: &mut Scenario, to: ClusterId, findings: &mut Findings) -> Vec<HostId> {
+        let place = self.source.place("clusters");
+        let mut hosts = vec![worker_host(scenario, to, findings, &self.source)];
+        let start_up = "a restarted worker takes 10s to 20s to start (--set mirror.deployment.start.up.ms)";
+        let Some(connect) = self.source.connect else {
+            findings.assume(place, format!("MirrorMaker has one process (--set mirror.workers), and {start_up}"));
+            return hosts;
+        };
+        findings.assume(place, start_up);
+        if connect.workers > MAX_WORKERS {
+            findings.assume(place, format!("only {MAX_WORKERS} of {} workers are simulated", connect.workers));
+        }
+
+        let target = scenario.seen_from(to);
+        let brokers = target.cluster.kafka.brokers.iter().cycle().skip(1);
+        for (number, broker) in (2..=connect.workers.min(MAX_WORKERS)).zip(brokers) {
+            let name = format!("mirror-maker-{}-{number}", target.cluster_name);
+            let site = target.topology.hosts[usize::from(broker.host.0)].site;
+            let known = scenario.topology.host(&name);
+            hosts.push(known.unwrap_or_else(|| crate::place::push_host(name, site, &mut scenario.topology)));
+        }
+        hosts
+    }
+
+    /// Adds a flow to a scenario, which can have only one for each direction.
+    pub(super) fn add(&self, mut mirror: Mirror, scenario: &mut Scenario, findings: &mut Findings) {
+        let (name, place) = (scenario.name_of_mirror(&mirror), self.source.place("clusters"));
+        let connect = &mirror.config.connect;
+        if let Some(known) =
+            scenario.mirrors.iter_mut().find(|known| (known.from, known.to) == (mirror.from, mirror.to))
+        {
+            // A file may be both passed explicitly and mounted into a container.
+            if known.config.connect.topics != connect.topics {
+                let both = format!("{},{}", known.config.connect.topics.show(), connect.topics.show());
+                findings.applied(place, known.config.set("topics", &both), "topics", &both, []);
+                findings
+                    .assume(place, format!("the mirrors {name} are simulated as one, with the first one's settings"));
+            }
+            return;
+        }
+
+        if let Some(opposite) = scenario.mirrors.iter().find(|known| offset_syncs(known) == offset_syncs(&mirror)) {
+            mirror.config.connect.offset_syncs_topic_location = opposite.config.connect.offset_syncs_topic_location;
+            findings.assume(place, format!("{name} has the `offset-syncs.topic.location` of the opposite mirror"));
+        }
+        scenario.mirrors.push(mirror);
+    }
+}
+
+/// Describes a flow that selects none of its source's topics.
+fn copies_nothing(flow: Flow<'_>, source: &Scenario) -> String {
+    let names = Vec::from_iter(source.workload.all_topics().map(|topic| source.workload.topic_name(topic)));
+    format!(
+        "no effect: {flow} {MIRRORS_NOTHING} {}; `topics` and `topics.exclude` are regular expressions that match whole \
+         names, such as `orders.*`",
+        first_few(&names)
+    )
 }
 
 /// Returns the worker host for target cluster `to`, creating it in that cluster's site if necessary.
@@ -280,3 +370,6 @@ pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findi
         findings.error(source.place("replication.factor"), message);
     }
 }
+
+#[cfg(test)]
+mod strimzi_tests;

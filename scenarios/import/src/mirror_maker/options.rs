@@ -6,18 +6,24 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use faultline_scenario::NotSimulated;
-use faultline_scenario::cluster::Kafka;
-use faultline_scenario::workload::TopicSpec;
+use faultline_scenario::census::Fact;
+use faultline_scenario::{NotSimulated, Scenario};
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
-use faultline_types::kafka::connect::{ConnectConfig, MirrorConfig, Reader, SourceWorkerConfig};
-use faultline_types::options::{OptionError, OptionInfo};
+use faultline_types::kafka::connect::{
+    ConnectConfig, MAX_TASKS, MirrorConfig, Reader, ReplicationPolicy, SourceWorkerConfig, has_source_worker,
+};
+use faultline_types::options::{OptionError, OptionInfo, OptionValue as _};
 
+use super::values::equivalent;
 use crate::Findings;
+use crate::findings::Hidden;
 use crate::source::{Source, has_placeholder};
 
-/// Properties that select what is mirrored. They name real topics and groups, so they apply only to imported topics.
-const FILTERS: [&str; 4] = ["topics", "groups", "topics.exclude", "groups.exclude"];
+/// Properties that select what is mirrored.
+const FILTERS: [&str; 6] =
+    ["topics", "groups", "topics.exclude", "groups.exclude", "topics.blacklist", "groups.blacklist"];
+const UNKNOWN_SELECTION: Hidden =
+    Hidden::Facts(&[Fact::Mirrored], "Pass the file with a list of the mirrored names in its place.");
 /// Worker options that also take effect without a prefix, and then take precedence (`MirrorMakerConfig.workerConfig`).
 const SHARED_BY_WORKERS: [&str; 5] = ["offset.storage", "config.storage", "status.storage", "task", "worker"];
 /// A property that has no effect, because `MirrorConnectorConfig.sourceConsumerConfig` overwrites it.
@@ -66,6 +72,14 @@ impl Flow<'_> {
             }
         }
     }
+}
+
+/// The clusters of a flow.
+pub(super) struct Ends {
+    pub(super) source: Scenario,
+    pub(super) target: Scenario,
+    /// Whether the workers run Kafka 4.0 or later.
+    pub(super) is_since_4: bool,
 }
 
 /// The first prefix of a key.
@@ -166,29 +180,31 @@ impl<'a> File<'a> {
         flag(&format!("{flow}.enabled")).unwrap_or(flag("enabled") == Some(true) && has_heartbeats != Some(false))
     }
 
-    /// Applies the lines that reach a flow to its defaults. `topics` are the source's named topics.
+    /// Applies the lines that reach a flow to its defaults.
     pub(super) fn read(
         &mut self,
         flow: Flow<'a>,
         mut config: MirrorConfig,
-        topics: &[TopicSpec],
-        target: &Kafka,
+        ends: &Ends,
         findings: &mut Findings,
     ) -> MirrorConfig {
         self.flows.push(flow);
-        for line in &self.lines {
+        // An exclusion overrides its older name, and the meaning of a negative number depends on other options.
+        let mut lines = Vec::from_iter(&self.lines);
+        lines.sort_by_key(|line| (!line.option.ends_with(".blacklist"), line.value.starts_with('-')));
+        for line in lines {
             let keys = line.reader.map(|reader| flow.keys(&line.option, reader)).unwrap_or_default();
             let Some(rank) = keys.iter().position(|key| key == line.key) else { continue };
             self.read.insert(line.key);
             if keys[rank + 1..].iter().all(|stronger| self.source.option(stronger).is_none()) {
                 if FILTERS.contains(&line.option.as_str()) {
-                    self.apply_filter(line, &mut config, topics, findings);
+                    self.apply_filter(line, &mut config, ends, findings);
                 } else {
-                    self.apply(line, &mut config, target, findings);
+                    self.apply(line, &mut config, ends, findings);
                 }
             }
         }
-        if config.connect.emit_heartbeats_enabled {
+        if has_source_worker(&config.connect) {
             self.read_source_worker(flow, &mut config, findings);
         }
         config
@@ -211,44 +227,69 @@ impl<'a> File<'a> {
         }
     }
 
-    /// Applies a filter of topics if it leaves one of them to mirror, and reports any other filter.
-    fn apply_filter(&self, line: &Line<'_>, config: &mut MirrorConfig, topics: &[TopicSpec], findings: &mut Findings) {
+    fn apply_filter(&self, line: &Line<'_>, config: &mut MirrorConfig, ends: &Ends, findings: &mut Findings) {
         let Line { key, value, .. } = *line;
+        let place = self.source.place(key);
+        let option = line.option.replace(".blacklist", ".exclude");
+        if option != line.option && ends.is_since_4 {
+            return findings.warn(place, format!("no effect: MirrorMaker 4.0 has removed `{key}`; write `{option}`"));
+        }
+
         let mut filtered = config.clone();
-        let why = if topics.is_empty() || !line.option.starts_with("topics") {
-            "topic and group filters are not simulated; mirroring everything"
-        } else if has_placeholder(value) || filtered.set(&line.option, value).is_err() {
-            "this pattern is not supported; ignoring it"
-        } else if !topics.iter().any(|topic| filtered.connect.copies(&topic.name)) {
-            "it leaves none of the imported topics to mirror; ignoring it"
+        if has_placeholder(value) {
+            findings.unread(place, UNKNOWN_SELECTION, format!("`{key}` is a placeholder; runs use its default"));
+        } else if filtered.set(&option, value).is_err() {
+            findings.unread(
+                place,
+                UNKNOWN_SELECTION,
+                format!("the pattern of `{key}` is not supported; runs use its default"),
+            );
+        } else if option.starts_with("topics") && ends.source.workload.named_topics.is_empty() && !value.is_empty() {
+            // The simulated topics stand for those that the filter selects.
+            if value != ".*" {
+                findings.assume(place, format!("`{key}`: no file lists the source's topics; mirroring everything"));
+            }
         } else {
             *config = filtered;
-            return;
-        };
-        if value != ".*" {
-            findings.assume(self.source.place(key), format!("`{key}`: {why}"));
         }
     }
 
-    fn apply(&self, line: &Line<'_>, config: &mut MirrorConfig, target: &Kafka, findings: &mut Findings) {
+    fn apply(&self, line: &Line<'_>, config: &mut MirrorConfig, ends: &Ends, findings: &mut Findings) {
         let Line { key, value, .. } = *line;
         let place = self.source.place(key);
+        let target = &ends.target.cluster.kafka;
         match line.option.as_str() {
+            "topic.filter.class" | "group.filter.class" if !value.starts_with("org.apache.kafka.") => {
+                findings.unread(place, UNKNOWN_SELECTION, format!("`{key}` is a custom class; runs use Kafka's"));
+            }
             _ if has_placeholder(value) => {
                 findings.assume(place, format!("`{key}` is a placeholder; using its default"));
             }
+            "replication.policy.class"
+                if ReplicationPolicy::parse(value).is_err() && !value.starts_with("org.apache.") =>
+            {
+                findings.unsimulated(place, NotSimulated::new(key, "a custom replication policy"));
+            }
             AUTO_COMMIT if value.eq_ignore_ascii_case("false") => {}
             AUTO_COMMIT => findings.warn(place, format!("no effect: MirrorMaker always sets `{key}` to false")),
+            "tasks.max" if value.parse::<i32>().is_ok_and(|tasks| tasks > MAX_TASKS.into()) => {
+                config.connect.tasks_max = MAX_TASKS;
+                // A connector starts no more tasks than there are partitions.
+                if ends.source.workload.partition_count() >= MAX_TASKS.into() {
+                    findings.assume(
+                        place,
+                        format!("`{key}` is {value}; runs use {MAX_TASKS}, the most that are simulated"),
+                    );
+                }
+            }
             // Only releases before 4.0 have a ZooKeeper mode, and so a `KafkaRelease`.
-            COPY_HEARTBEATS if target.release().is_some() => {
+            COPY_HEARTBEATS if target.release().is_some() && !ends.is_since_4 => {
                 let text = format!("no effect: `{key}` needs MirrorMaker 4.0, and the target runs {}", target.version);
                 findings.warn(place, text);
             }
             option => {
-                let factor =
-                    target.brokers.first().map_or(1, |broker| broker.config.default_replication_factor).to_string();
-                let value = if (option, value) == ("replication.factor", "-1") { &factor } else { value };
-                match config.set(option, value) {
+                let (option, own) = equivalent(option, value, &config.connect, [&ends.source.cluster.kafka, target]);
+                match config.set(&option, &own) {
                     Err(OptionError::NotModelled(_)) => self.not_simulated(line, findings),
                     result => findings.applied(place, result, key, value, []),
                 }

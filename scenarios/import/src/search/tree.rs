@@ -387,7 +387,7 @@ fn of_yaml(path: &str, text: &str) -> Class {
         || has(&pods::is_node)
         || has(&pods::is_scheduled) && is_of_kafka
         || has(&confluent::is_quorum)
-        || has(&strimzi::is_replicator)
+        || has(&crate::mirror_maker::strimzi::is_its)
         || has(&kubernetes::is_workload) && images(text).any(|image| image.contains("zookeeper"))
         || has_kind("ConfigMap")
             && (runs_brokers(text)

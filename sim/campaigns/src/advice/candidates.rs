@@ -147,8 +147,12 @@ impl Row<'_> {
             CauseId::NoMetadata => vec![self.set(Producer("metadata.recovery.strategy"), "none")],
             CauseId::NoIdempotence => vec![self.idempotence()],
             CauseId::Retention => vec![self.longer_retention(), self.broker_timestamps()],
-            CauseId::OffsetReset => vec![self.set(Consumer("auto.offset.reset"), "earliest")],
+            CauseId::OffsetReset => {
+                // After a failover, `earliest` alone would read everything again.
+                vec![self.synced_offsets().and(self.earliest())]
+            }
             CauseId::StaleFollower => vec![self.fresher_metadata(Consumer), self.set(Consumer("client.rack"), "")],
+            CauseId::Rebalance if self.cause.explains == Symptom::Violation => vec![self.sooner_tasks()],
             CauseId::Rebalance | CauseId::ClientDown if is_of_reads => {
                 [self.faster_rebalances(), vec![self.sooner_tasks()]].concat()
             }
@@ -260,6 +264,26 @@ impl Row<'_> {
             mirrors.any(|it| u64::from(it.config.connect.scheduled_rebalance_max_delay_ms) > SHORT_TIMEOUT_MS);
         let setting = Setting::of_mirrors(&self.settings.scenario, NAME, &SHORT_TIMEOUT_MS.to_string());
         merged(is_long.then(|| setting.with_risk(Some("tasks move during a short restart too".to_owned()))))
+    }
+
+    fn earliest(&self) -> Change {
+        let mut setting = self.settings.set(Consumer("auto.offset.reset"), "earliest");
+        // `--fault fail-over` gives a standby the settings of its source.
+        if let Some(setting) = setting.as_mut().filter(|_| self.settings.scenario.workload.stands_by) {
+            "consumer.auto.offset.reset".clone_into(&mut setting.key);
+        }
+        merged(setting)
+    }
+
+    /// Makes the mirrors into a standby commit the groups' offsets there.
+    fn synced_offsets(&self) -> Change {
+        let scenario = &self.settings.scenario;
+        let mut mirrors = scenario.mirrors.iter().filter(|mirror| mirror.to == self.cause.cluster);
+        let is_missing = mirrors.any(|mirror| !mirror.config.connect.sync_group_offsets_enabled);
+        if !is_missing || !scenario.workload.stands_by || scenario.workload.groups().is_empty() {
+            return Change::default();
+        }
+        merged([Setting::of_mirrors(scenario, "sync.group.offsets.enabled", "true")])
     }
 
     /// Gives three replicas to the topics that mirrors create in this cluster.

@@ -7,6 +7,7 @@ use faultline_scenario::advice::native_setting;
 use faultline_scenario::node_options::readers;
 use faultline_types::id::Topic;
 use faultline_types::kafka::bootstrap::BOOTSTRAP_BROKERS;
+use faultline_types::kafka::connect::{MirrorMode, Reader};
 use faultline_types::kafka::profile::ClientProfile;
 
 use super::action::{self, Action};
@@ -213,14 +214,23 @@ impl Settings<'_> {
 }
 
 /// Spells an option of MirrorMaker as `mm2.properties` takes it for each flow. Without the prefix of a cluster or flow,
-/// the option of a client has no effect there.
+/// the option of a client has no effect there. A Connect cluster has no such file, and its options need no prefix.
 pub fn mirror_properties(scenario: &Scenario, name: &str, value: &str) -> String {
+    if scenario.mirrors.iter().any(|mirror| mirror.config.connect.deployment_mode == MirrorMode::Connect) {
+        let owner = match Reader::of(name) {
+            Some(Reader::Worker | Reader::Producer) => "the Connect workers",
+            _ if name.starts_with("sync.group.") || name.starts_with("emit.checkpoints.") => "the checkpoint connector",
+            _ => "the source connector",
+        };
+        return format!("{name}={value} in the configuration of {owner}");
+    }
+
     let mut lines = BTreeSet::new();
     for mirror in &scenario.mirrors {
         let [from, to] = [mirror.from, mirror.to].map(|id| scenario.name_of_cluster(id).unwrap_or_default());
-        lines.insert(match name {
-            _ if name.starts_with("consumer.") => format!("{from}.{name}={value}"),
-            "tasks.max" => format!("{from}->{to}.{name}={value}"),
+        lines.insert(match Reader::of(name) {
+            Some(Reader::Consumer) => format!("{from}.{name}={value}"),
+            Some(Reader::Connector) => format!("{from}->{to}.{name}={value}"),
             // A flow's producers and its workers' group belong to its target.
             _ => format!("{to}.{name}={value}"),
         });

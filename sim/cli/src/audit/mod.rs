@@ -67,7 +67,12 @@ pub(super) fn audit(args: &AuditArgs, more: &MoreArgs, gates: &Gates) -> Result<
     };
     let sources = [&args.cluster.cluster, &args.cluster.server_properties, &more.live.bootstrap_server];
     let title = first_few(&Vec::from_iter(args.scenario.iter().chain(sources.into_iter().flatten())));
-    let Chosen { scenario, censuses, remarks, words, .. } = chosen;
+    let Chosen { mut scenario, censuses, remarks, words, .. } = chosen;
+    // Like its expectations, a scenario's own limit is for its own faults.
+    for mirror in &mut scenario.mirrors {
+        mirror.lag.time = None;
+    }
+    gate::bound_mirrors(&mut scenario)?;
     let input = Input { title, scenario, censuses, remarks: remarks.clone() };
     if more.migration {
         return migration::audit(input, &words, &request, args, more);

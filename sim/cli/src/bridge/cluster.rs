@@ -8,9 +8,10 @@ use faultline_bridge::inventory::Inventory;
 use faultline_bridge::observe::requests::Credentials;
 use faultline_bridge::observe::setup;
 use faultline_bridge::run::{self, BuiltIn, Trouble};
+use faultline_types::time::Span;
 
 use super::console::Console;
-use crate::{Failure, live};
+use crate::{Failure, gate, live};
 
 /// The flags that the released argument structs cannot hold.
 #[derive(Debug, Default)]
@@ -29,6 +30,9 @@ pub(super) struct RunFlags {
     /// schedule moves faults to equivalent hosts, so that they hit the same roles as in the simulation.
     #[arg(long)]
     pub(super) keep_targets: bool,
+    /// Maximum lag of every mirror, such as `30s`. Needs `observer: built-in` in the inventory.
+    #[arg(long, value_name = "SPAN", value_parser = gate::mirror_lag)]
+    pub(super) max_mirror_lag: Option<Span>,
 }
 
 #[derive(Debug, Default, Args)]

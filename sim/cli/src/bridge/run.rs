@@ -17,7 +17,7 @@ use faultline_scenario::Scenario;
 use super::super::args::Format;
 use super::super::changes::seeds;
 use super::super::print::OutputFlags;
-use super::super::{Exit, Failure, campaign, live, output};
+use super::super::{Exit, Failure, campaign, gate, live, output};
 use super::checker::{self, JudgeArgs};
 use super::cluster::{self, CleanFlags, RunFlags};
 use super::compare::{self, CompareArgs};
@@ -77,8 +77,16 @@ pub struct CleanCommand {
 ///
 /// # Errors
 /// The input is invalid, a host lacks a prerequisite, or a step failed.
-pub(super) fn run(args: &RunCommand, &RunFlags { allow_mismatch, keep_targets }: &RunFlags) -> Result<Exit, Failure> {
+pub(super) fn run(args: &RunCommand, flags: &RunFlags) -> Result<Exit, Failure> {
+    let RunFlags { allow_mismatch, keep_targets, max_mirror_lag } = *flags;
     let mut given = args.of.read()?;
+    gate::bound_mirrors_by(&mut given.scenario, max_mirror_lag)?;
+    if max_mirror_lag.is_some() && !setup::is_built_in(&given.inventory) {
+        let file = args.of.inventory.display();
+        return Err(Failure::Input(format!(
+            "--max-mirror-lag: nothing measures the lag; set `observer: built-in` in {file}"
+        )));
+    }
     if let Some(recording) = &mut given.recording {
         recording.may_move &= !keep_targets;
     }

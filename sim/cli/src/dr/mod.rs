@@ -156,7 +156,7 @@ fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
             Ok(()) => {
                 for cluster in waiting {
                     output::print_stderr(format!(
-                        "assumed: clients of {cluster} stand by until the failover (`begins: fail-over`)"
+                        "assumed: clients of {cluster} stand by until the failover, and are those of its mirror's source"
                     ));
                 }
                 fitting.push((strategy, scenario));

@@ -70,7 +70,9 @@ impl Subject {
             check_budget(budget, args, &scenario)?;
             options.accepted = Some(gate::policy().accepted()).filter(|it| !it.is_none()).unwrap_or(options.accepted);
         }
-        let keeps = args.keep_configuration || args.keep_schedule || options != Options::default();
+        // Generated mirrors have no limit on their lag.
+        let bounds_lag = crate::command_line::is_given(gate::MAX_MIRROR_LAG);
+        let keeps = args.keep_configuration || args.keep_schedule || bounds_lag || options != Options::default();
         if more.generate_configuration {
             guests::refuse(&scenario, GENERATE, "they depend on the scenario's hosts")?;
             if keeps {

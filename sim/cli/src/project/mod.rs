@@ -32,7 +32,8 @@ const COMMANDS: [&str; 8] = ["audit", "fuzz", "run", "survey", "explain", "repor
 /// The options that name something else to run, as any positional argument does.
 const SUBJECTS: [&str; 6] = ["scenario", "cluster", "server-properties", "mm2-properties", "bootstrap-server", "on"];
 /// Keys of the goal's limits.
-const LIMITS: [&str; 5] = ["max_outage", "max_lost", "max_read_outage", "max_duplicates", "min_availability"];
+const LIMITS: [&str; 6] =
+    ["max_outage", "max_lost", "max_read_outage", "max_mirror_lag", "max_duplicates", "min_availability"];
 /// The failures of an audit that concern one host. The others concern a site.
 const OF_HOSTS: [&str; 4] = [HOST_LOST, "broker-killed", "controller-killed", "rolling-restart"];
 

@@ -46,7 +46,7 @@ impl ShrinkInput {
         }
         let path =
             args.file.as_deref().ok_or_else(|| Failure::Input("expected a replay file or --scenario".to_owned()))?;
-        let has_changes = args.changes.is_any() || crate::gate::policy().changes_scenario() || !args.set.set.is_empty();
+        let has_changes = args.changes.is_any() || crate::gate::changes_scenario() || !args.set.set.is_empty();
         let file = ReplayFile::open(path)?.refuse_changes(None, has_changes)?.refuse_session()?;
         Self::new(&file.plan(), Some(file), gates)
     }

@@ -74,6 +74,12 @@ pub(crate) async fn undo(mut journal: Journal, clusters: &Clusters) -> Vec<Strin
         sleep(MIRROR_DELAY).await;
         left.extend(delete_topics(brokers, &changes.remote_topics).await.err());
     }
+    if left.is_empty() && all.iter().any(|(_, changes)| !changes.remote_topics.is_empty()) {
+        sleep(MIRROR_DELAY).await;
+        for (brokers, changes) in &all {
+            left.extend(stay_deleted(brokers, changes).await.err());
+        }
+    }
     if left.is_empty() {
         left.extend(journal.delete().err().map(|error| error.to_string()));
     }
@@ -148,6 +154,23 @@ async fn delete_topics(brokers: &Brokers, names: &[String]) -> Result<(), String
     retry(API_TIMEOUT, delete).await.map_err(|error| format!("could not delete {which}: {error}"))?;
     report(&format!("note deleted {which}"));
     Ok(())
+}
+
+/// Fails if a mirror has brought back a deleted topic. Its consumer keeps asking for a source topic, which a broker with
+/// `auto.create.topics.enable` then creates, so deleting it again would not help.
+async fn stay_deleted(brokers: &Brokers, changes: &Changes) -> Result<(), String> {
+    let names = [changes.topics.as_slice(), &changes.remote_topics].concat();
+    let listed = retry(API_TIMEOUT, async || brokers.metadata(Some(&names)).await).await;
+    let listed = listed.map_err(|error| format!("could not verify that the topics stay deleted: {error}"))?;
+    let unknown = ResponseError::UnknownTopicOrPartition.code();
+    match listed.topics.iter().filter(|it| it.error_code != unknown).find_map(|it| it.name.as_ref()) {
+        None => Ok(()),
+        Some(name) => Err(format!(
+            "topic {} was created again, as MirrorMaker's clients do; set `allow.auto.create.topics=false` for the \
+             mirror's consumer, restart the mirror, and run `sim bridge clean`",
+            name.as_str()
+        )),
+    }
 }
 
 /// Returns whether one of the topics exists and is not being deleted.

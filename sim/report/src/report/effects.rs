@@ -22,7 +22,9 @@ use faultline_types::time::Span;
 use super::answer::MAX_PASSING_OUTAGE;
 use super::numbers::percent;
 use super::{applications, guests, readers, steps, transactions};
-use crate::result::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, UNSAFE_STOP};
+use crate::result::{
+    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, UNSAFE_STOP,
+};
 
 /// Maximum number of names to list; longer lists become a count.
 pub(super) const MAX_NAMES: usize = 3;
@@ -174,22 +176,26 @@ impl Effects<'_> {
             let records = many(impact.skipped_records(), "record");
             self.add(Kind::SkippedRecords, format!("{readers} skipped {records} and never read them"));
         }
+
+        let copies = faultline_analysis::impact::lost_copies(impact);
+        if copies > 0 {
+            let records = many(copies, "acknowledged record");
+            self.add(
+                LOST_COPIES,
+                format!("the logs{} lack {records}, which another cluster has", self.clusters_with_loss()),
+            );
+        }
     }
 
-    /// Names the clusters that lost records, if the run has several clusters. Another cluster may still hold mirrored
-    /// copies.
+    /// Names the clusters that lost records, if the run has several clusters.
     fn clusters_with_loss(&self) -> String {
         if self.scenario.others.is_empty() {
             return String::new();
         }
         let clusters: BTreeSet<ClusterId> = self.impact.losses.iter().map(|loss| loss.cluster).collect();
-        let is_mirrored = self.scenario.mirrors.iter().any(|mirror| clusters.contains(&mirror.from));
         let clusters =
             names(clusters.iter().map(|id| self.deployment.cluster_name(*id).to_owned()).collect(), "cluster");
-        format!(
-            " of {clusters}{}",
-            if is_mirrored { " (its mirror may hold copies; `sim dr` measures the RPO)" } else { "" }
-        )
+        format!(" of {clusters}")
     }
 
     fn write_outages(&mut self) {

@@ -221,7 +221,7 @@ fn symptom_of_figure(figure: Figure, result: &RunResult) -> Symptom {
         Figure::ReadOutage | Figure::ConsumerDelay | Figure::UnreadRecords | Figure::RereadRecords => {
             Symptom::ConsumerDelay
         }
-        Figure::LostRecords => Symptom::LostRecords,
+        Figure::LostRecords | Figure::LostCopies => Symptom::LostRecords,
         Figure::SkippedRecords => Symptom::SkippedRecords,
         Figure::Duplicates => Symptom::Duplicates,
         // The sends of an endless stall have yet to fail.

@@ -140,6 +140,7 @@ impl Wording<'_> {
         let cluster = self.deployment.cluster_name(timed.cluster);
         match timed.fault {
             Fault::FailOver { .. } => return format!("an operator failed over to {cluster}"),
+            Fault::Redirect { .. } => return format!("the clients' DNS name was pointed at {cluster}"),
             Fault::DeleteController if cluster.is_empty() => return "an operator deleted /controller".to_owned(),
             Fault::FailBack { .. } => return format!("an operator failed back to {cluster}"),
             _ => {}

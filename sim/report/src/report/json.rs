@@ -287,6 +287,9 @@ fn summary(result: &RunResult) -> serde_json::Value {
     let mut line = metrics.json();
     line["causes"] = json!(result.causes.iter().chain(&result.minor_causes).collect::<Vec<_>>());
     line["effects"] = json!(crate::released::effects(result));
+    if !result.moves.is_empty() {
+        line["moves"] = json!(result.moves);
+    }
     line["limits"] = json!(super::stated::StatedLimit::all(result));
     line["not_simulated"] = json!(result.not_simulated);
     if !metrics.has_cluster() {

@@ -37,7 +37,7 @@ pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
 /// Formats, for each group whose offsets a mirror translates, how much it would read again after a failover.
 pub(super) fn checkpoints(progress: &MirrorProgress) -> String {
     let mut out = String::new();
-    for (group, translated) in &progress.groups {
+    for (group, translated) in progress.groups.iter().filter(|(_, translated)| translated.largest_lag > 0) {
         let lag = many(translated.largest_lag, "record");
         let _ = writeln!(out, "  checkpoints      group {group} would have resumed up to {lag} behind at the target");
     }

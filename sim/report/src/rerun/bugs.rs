@@ -77,9 +77,10 @@ pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
     Some(if cause.id == CauseId::KnownDefect { cause } else { hazard(plan).unwrap_or(cause) })
 }
 
-/// Returns the hazard of a migration that led to a run's first violation, if any did. This takes one run.
+/// Returns the hazard of a migration or mirror that led to a run's first violation, if any did. This takes one run.
 pub fn hazard(plan: &Plan) -> Option<Cause> {
-    let (_, result) = plan.scenario.cluster.kafka.migrates().then(|| RunResult::of_run(plan.begin()))?;
+    let has_hazards = plan.scenario.cluster.kafka.migrates() || !plan.scenario.mirrors.is_empty();
+    let (_, result) = has_hazards.then(|| RunResult::of_run(plan.begin()))?;
     result.causes.into_iter().find(violations::is_mechanism)
 }
 

@@ -57,7 +57,7 @@ const ANY: Option<Span> = None;
 macro_rules! kinds {
     ($($(#[doc = $doc:literal])+ $kind:ident = $id:literal, $status:ident, $limit:ident $(, $symptom:ident)?;)*
      @newer $($(#[doc = $new_doc:literal])+ $new:ident = $new_id:literal, $new_symptom:ident;)*) => {
-        $($(#[doc = $new_doc])+ pub(crate) const $new: Kind = Kind::Other($new_id);)*
+        $($(#[doc = $new_doc])+ pub const $new: Kind = Kind::Other($new_id);)*
 
         /// The kind of a finding.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -258,6 +258,8 @@ kinds! {
     ENDLESS_READ_OUTAGE = "endless-read-outage", ConsumerDelay;
     /// A wrong clock made retention delete records before their time.
     EARLY_DELETION = "early-deletion", LostRecords;
+    /// A cluster lost acknowledged records that the other end of a mirror still has.
+    LOST_COPIES = "lost-copies", LostRecords;
     /// A planned stop or restart took a partition offline or below min ISR.
     UNSAFE_STOP = "unsafe-stop", WriteOutage;
 }

@@ -13,6 +13,7 @@ use faultline_analysis::impact::bounds::has_reads;
 use faultline_analysis::impact::consumption::{Consumption, MirrorProgress};
 use faultline_analysis::impact::open::{OpenOutages, WorkloadEnd};
 use faultline_analysis::impact::parts::CauseTable;
+use faultline_analysis::impact::records::Move;
 use faultline_analysis::impact::served::Review;
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::{
@@ -25,8 +26,9 @@ use faultline_scenario::Scenario;
 use faultline_types::defect::Defect;
 use faultline_types::time::Span;
 
-pub(crate) use self::finding::{EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, UNSAFE_STOP};
-pub use self::finding::{Finding, Kind};
+pub use self::finding::{
+    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, UNSAFE_STOP,
+};
 use self::verdict::{Evidence, Verdict};
 use crate::report::answer::{Metrics, NamedCause, Status, not_simulated};
 use crate::report::failover::Failover;
@@ -67,6 +69,8 @@ pub struct RunResult {
     pub topics: TopicNames,
     /// The metrics of the guests, if there are any.
     pub guests: Option<GuestMetrics>,
+    /// The applications' failovers and failbacks.
+    pub(crate) moves: Vec<Move>,
     /// The paths, conditions and faults of the causes.
     pub(crate) table: CauseTable,
     /// The line under `Fix` in the first block, once the adviser has run.
@@ -87,6 +91,7 @@ impl RunResult {
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let consumption = Consumption::of(&recorder, finished.outcome.ended);
         let review = Review::of(&recorder);
+        let moves = Move::all(&recorder);
         let slow = SlowWrites::longest(&recorder);
         let slow_partition = SlowWrites::longest_of_partition(&recorder);
         let (misses, hits) = untested_faults(&recorder);
@@ -119,6 +124,7 @@ impl RunResult {
             not_simulated: not_simulated(scenario),
             mirrors: consumption.mirrors,
             review,
+            moves,
             denied,
             table,
             topics,
@@ -155,6 +161,7 @@ impl RunResult {
             impact,
             mirrors: Vec::new(),
             failover: None,
+            moves: Vec::new(),
             review: Review::default(),
             topics: TopicNames::default(),
             guests,

@@ -6,7 +6,7 @@ use faultline_types::time::Span;
 use super::disaster::{Disaster, Operator};
 use super::disaster_plan::{DisasterPlan, Service};
 use super::figures::Figures;
-use super::tracker::RecordTracker;
+use super::survival::Survival;
 
 /// Restore rate from the object store into a new cluster, in bytes per second.
 const RESTORES_PER_SECOND: u64 = 100_000_000;
@@ -15,7 +15,7 @@ const RESTORES_PER_SECOND: u64 = 100_000_000;
 /// returned unchanged unless the disaster requires a restore.
 pub(super) fn metrics(
     alive: Figures,
-    tracker: &RecordTracker,
+    survival: &Survival<'_>,
     service: &Service,
     plan: &DisasterPlan,
     operator: &Operator,
@@ -31,7 +31,7 @@ pub(super) fn metrics(
     let missing = Operator::draw(seed, 2, (Span::ZERO, operator.backup_every));
     let gone = u64::from(service.scenario.workload.records_per_second) * missing.as_ms() / 1_000;
     let kept = plan.disaster_at - missing.min(plan.disaster_at - faultline_types::time::Instant::ZERO);
-    let saved = tracker.acknowledged().filter(|at| *at < kept).count() as u64;
+    let saved = survival.acknowledged().filter(|at| *at < kept).count() as u64;
     let replay = Span::from_secs(1).scaled(saved * size, RESTORES_PER_SECOND);
     let provision = Operator::draw(seed, 3, operator.provision);
     let names = Operator::draw(seed, 4, operator.names);

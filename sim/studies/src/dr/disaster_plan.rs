@@ -9,6 +9,7 @@ use faultline_scenario::mirror::{LagBound, Mirror};
 use faultline_scenario::netem::Netem;
 use faultline_scenario::reduce::Removal;
 use faultline_scenario::schedule::{Planned, Schedule};
+use faultline_scenario::standby::{add_failback_mirror, mirror_like};
 use faultline_scenario::topology::SiteId;
 use faultline_types::id::ClusterId;
 use faultline_types::time::{Instant, Span};
@@ -46,7 +47,7 @@ const ONE_DAY: Span = Span::from_secs(86_400);
 pub(super) struct Service {
     /// The scenario without faults, and with the mirrors needed for failback.
     pub(super) scenario: Scenario,
-    deployment: Deployment,
+    pub(super) deployment: Deployment,
     pub(super) strategy: Strategy,
     /// The primary cluster: the first that producers write to.
     pub(super) primary: ClusterId,
@@ -250,17 +251,6 @@ fn lose_disk(process: faultline_types::id::ProcessId) -> Fault {
     Fault::LoseDisk { process: ProcessSelector::Process(process) }
 }
 
-/// Adds a mirror from the standby cluster back to the primary, unless one exists. It runs at the primary.
-pub fn add_failback_mirror(scenario: &mut Scenario) {
-    let Some(there) = scenario.mirrors.first().cloned() else { return };
-    let is_back = |mirror: &Mirror| (mirror.from, mirror.to) == (there.to, there.from);
-    if !scenario.mirrors.iter().any(is_back) {
-        // Two mirrors that keep topic names would copy in a loop, so the reverse one starts only after the other has
-        // stopped.
-        scenario.mirrors.push(mirror(scenario, there.to, there.from, &there, there.keeps_names()));
-    }
-}
-
 /// Adds standby mirrors between all clusters, which the operator starts to reconcile them.
 fn add_reconciliation(scenario: &mut Scenario) {
     let ids: Vec<ClusterId> = scenario.cluster_ids().collect();
@@ -273,15 +263,7 @@ fn add_reconciliation(scenario: &mut Scenario) {
         lag: LagBound::default(),
         stands_by: true,
     };
-    scenario.mirrors = pairs.map(|(from, to)| mirror(scenario, from, to, &like, true)).collect();
-}
-
-/// Returns a mirror with one worker, located at its target.
-fn mirror(scenario: &Scenario, from: ClusterId, to: ClusterId, like: &Mirror, stands_by: bool) -> Mirror {
-    let target = scenario.seen_from(to).workload;
-    let mut config = like.config.clone();
-    config.connect.replication_factor = target.replication_factor;
-    Mirror { from, to, workers: vec![target.admin], config, lag: LagBound::default(), stands_by }
+    scenario.mirrors = pairs.map(|(from, to)| mirror_like(scenario, from, to, &like, true)).collect();
 }
 
 /// Returns the primary cluster: the first that is written to and is not a standby.

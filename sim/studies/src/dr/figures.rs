@@ -19,7 +19,7 @@ pub struct Figures {
     pub stranded: u64,
     /// Duplicates that consumers read after the disaster.
     pub again: u64,
-    /// Surviving records that no consumer read.
+    /// Surviving records that applications passed without reading them, as `sim run` counts them.
     pub skipped: u64,
     /// Records to reconcile: those in some but not all clusters when the lost site returns, or at the end of a run
     /// without failback.

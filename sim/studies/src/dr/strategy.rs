@@ -1,7 +1,6 @@
 //! Disaster recovery strategies.
 
-use faultline_scenario::{Scenario, library};
-use faultline_types::id::ClusterId;
+use faultline_scenario::{Scenario, library, standby};
 
 /// A disaster recovery strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,18 +71,18 @@ impl Strategy {
 
     /// Adapts a scenario to this strategy, and returns it with the names of the clusters whose clients were changed.
     ///
-    /// For active-passive, the clients of a mirror's target stand by until the failover, even if the scenario starts
-    /// them at once: MirrorMaker's configuration says nothing about clients.
+    /// For active-passive, a mirror's target without standby clients gets those of its source.
     pub fn adapted(self, scenario: &Scenario) -> (Scenario, Vec<String>) {
-        let sources: Vec<ClusterId> = scenario.mirrors.iter().map(|mirror| mirror.from).collect();
-        let is_copy = |id| !sources.contains(&id) && scenario.mirrors.iter().any(|mirror| mirror.to == id);
-        let mut waiting = Vec::new();
-        let adapted = scenario.in_each_cluster(|own| {
-            if self == Self::ActivePassive && is_copy(own.cluster_id) && !own.workload.stands_by {
-                own.workload.stands_by = true;
-                waiting.push(own.cluster_name.clone());
+        let (mut adapted, mut waiting) = (scenario.clone(), Vec::new());
+        for mirror in &scenario.mirrors {
+            let target = adapted.seen_from(mirror.to);
+            let is_source = scenario.mirrors.iter().any(|other| other.from == mirror.to);
+            if self == Self::ActivePassive && !is_source && !target.workload.stands_by {
+                standby::add(&mut adapted, mirror);
+                standby::await_checkpoints(&mut adapted, mirror);
+                waiting.push(target.cluster_name);
             }
-        });
+        }
         (adapted, waiting)
     }
 

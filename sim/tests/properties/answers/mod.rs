@@ -9,6 +9,7 @@ mod conservation;
 mod files;
 mod fix;
 mod gates;
+mod mirrors;
 mod phrases;
 mod question;
 mod quiet;
@@ -51,6 +52,17 @@ const PROPERTIES: [Property; 8] = [
 #[test]
 fn the_program_does_not_contradict_itself() {
     fuzz(property_seeds(24, 96), Question::generate, &PROPERTIES);
+}
+
+#[test]
+fn answers_about_mirrors_match_the_observations() {
+    let properties: [Property; 4] = [
+        ("mirror-lag", mirrors::check_lag),
+        ("failover", mirrors::check_failover),
+        ("fewer-topics", mirrors::check_fewer_topics),
+        ("one-answer", agreement::check),
+    ];
+    fuzz(property_seeds(4, 48), mirrors::question, &properties);
 }
 
 #[test]

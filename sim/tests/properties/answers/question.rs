@@ -48,21 +48,25 @@ impl Question {
         question
     }
 
-    /// Writes a cluster's files, and returns a question without faults or gates.
-    pub(super) fn about(cluster: &Cluster, name: &str, seed: u64) -> Self {
+    /// Returns a question without any argument, in a directory that does not exist yet.
+    pub(super) fn empty(name: &str, seed: u64) -> Self {
         let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-{seed}"));
         if directory.exists() {
             std::fs::remove_dir_all(&directory).unwrap();
         }
-        cluster.write(&directory);
-        let options = vec![
+        Self { seed, directory, options: Vec::new(), faults: Vec::new(), gates: Vec::new(), variations: Rc::default() }
+    }
+
+    /// Writes a cluster's files, and returns a question without faults or gates.
+    pub(super) fn about(cluster: &Cluster, name: &str, seed: u64) -> Self {
+        let mut question = Self::empty(name, seed);
+        cluster.write(&question.directory);
+        question.options = vec![
             "--cluster=conf".to_owned(),
             format!("--kafka-version={}", cluster.version),
             "--topics=1".to_owned(),
             format!("--partitions={}", cluster.partitions),
         ];
-        let mut question =
-            Self { seed, directory, options, faults: Vec::new(), gates: Vec::new(), variations: Rc::default() };
         if let Some(extension) = cluster.extension(BASE) {
             question.extend_import(&extension);
         }

@@ -1,162 +1,208 @@
-//! `IncrementalCooperativeAssignor`: assigns tasks to workers (KIP-415).
+//! `IncrementalCooperativeAssignor`: assigns connectors and tasks to workers (KIP-415), as it has since Kafka 3.4.
 //!
-//! The tasks of a departed worker are withheld for a while in case it returns. The assignor keeps the previous
+//! The jobs of a departed worker are withheld for a while in case it returns. The assignor keeps the previous
 //! assignment only in memory, and a returning worker has a new member id. A group's only worker is also its leader, and
 //! runs the assignor. If it briefly loses its membership, it treats its old member id as a departed worker and
-//! withholds its own tasks. A restarted worker remembers nothing, and gets all tasks immediately.
-//!
-//! Connectors are not modelled, only their tasks.
+//! withholds its own jobs. A restarted worker remembers nothing, and gets all jobs immediately.
 
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::MemberId;
 use faultline_types::time::{Instant, Span};
 
-/// The tasks of each member.
-pub(super) type TaskAssignments = ChunkedMap<MemberId, ChunkedSet<u16>>;
+use super::job::{Job, Jobs};
+
+/// Factor by which the wait between successive revocations grows, from 1 ms (KAFKA-12495).
+const REVOCATION_BACKOFF: u64 = 40;
+
+/// The jobs of each member.
+pub(super) type Shares = ChunkedMap<MemberId, Jobs>;
 
 /// The state that the leader of a worker group keeps from its previous assignments.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Assignor {
-    previous: ChunkedSet<u16>,
-    revoked: ChunkedSet<u16>,
+    previous: Jobs,
+    revoked: Jobs,
     members: ChunkedSet<MemberId>,
     generation: Option<i32>,
-    /// Members that were idle while lost tasks were withheld.
-    candidates: ChunkedSet<MemberId>,
-    /// Time at which the withheld tasks are reassigned.
+    /// Members that were idle while lost jobs were withheld, in the order of their arrival.
+    candidates: Vec<MemberId>,
+    /// Time of the scheduled rebalance.
     due: Option<Instant>,
+    delay: Span,
+    /// Whether the last round revoked jobs to balance the load, and the number of such rounds that have had to wait.
+    has_just_revoked: bool,
+    successive_revocations: u32,
 }
 
 /// The inputs of one assignment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AssignmentInput<'a> {
     pub(super) now: Instant,
-    /// Total number of tasks.
-    pub(super) tasks: u16,
-    /// The tasks that each member reports running.
-    pub(super) reported: &'a TaskAssignments,
+    pub(super) configured: &'a Jobs,
+    /// The jobs that each member reports running.
+    pub(super) reported: &'a Shares,
     /// The generation that is being formed.
     pub(super) generation: i32,
     /// The last generation whose assignment this worker got.
     pub(super) completed: Option<i32>,
-    /// `scheduled.rebalance.max.delay.ms`. At 0, no tasks are withheld.
+    /// `scheduled.rebalance.max.delay.ms`. At 0, no jobs are withheld.
     pub(super) max_delay: Span,
-    /// Whether lost tasks stay unassigned until another rebalance when `max_delay` is 0
+    /// Whether lost jobs stay unassigned until another rebalance when `max_delay` is 0
     /// ([`Defect::LostTasksForgotten`](faultline_types::defect::Defect::LostTasksForgotten)).
     pub(super) forgets: bool,
 }
 
 impl Assignor {
-    /// Assigns the tasks. Revoked tasks are removed now and given to other members in the next rebalance. The second
-    /// value is the delay for which lost tasks are withheld, after which the group must rebalance again.
-    pub(super) fn assign(&mut self, assignment_input: AssignmentInput<'_>) -> (TaskAssignments, Option<Span>) {
-        let AssignmentInput { reported, generation, .. } = assignment_input;
-        if self.generation != assignment_input.completed {
+    /// Assigns the jobs. Revoked jobs are removed now and given to other members in the next rebalance. The second
+    /// value is the delay after which the group must rebalance again.
+    pub(super) fn assign(&mut self, input: AssignmentInput<'_>) -> (Shares, Option<Span>) {
+        if self.generation != input.completed {
             self.previous.clear();
         }
-        let active: ChunkedSet<u16> = reported.values().flatten().copied().collect();
-        // A member still runs a task that was revoked, so start again from the tasks that are actually running.
-        if !std::mem::take(&mut self.revoked).is_disjoint(&active) {
+        let active: Jobs = input.reported.values().flatten().copied().collect();
+        // A member still runs a job that was revoked, so start again from the jobs that are actually running.
+        if !self.revoked.is_disjoint(&active) {
             self.previous.clone_from(&active);
         }
-        let mut new: ChunkedSet<u16> = (0..assignment_input.tasks)
-            .filter(|task| !self.previous.contains(task) && !active.contains(task))
-            .collect();
-        let lost: ChunkedSet<u16> = self.previous.difference(&active).copied().collect();
-        let mut shares = reported.clone();
-        let delay = self.handle_lost(assignment_input, &lost, &mut new, &mut shares);
+        let lost: Jobs = self.previous.difference(&active).copied().collect();
+        let is_new = |job: &Job| !self.previous.contains(job) && !active.contains(job);
+        let mut unassigned: Vec<Job> = input.configured.iter().copied().filter(is_new).collect();
 
-        let mut revoked = duplicated_tasks(reported);
-        if delay.is_none() {
-            revoked.extend(surplus(assignment_input.tasks, reported, &revoked));
+        // Each share lists a member's older jobs first, since those are revoked first.
+        self.revoked = duplicated(input.reported);
+        let mut loads: Vec<Load> = Vec::new();
+        for (member, share) in input.reported {
+            loads.push(Load { member: *member, jobs: share.difference(&self.revoked).copied().collect() });
         }
-        for task in new {
-            assign_to_least_loaded(&mut shares, task);
+        if self.handle_lost(input, &lost, &mut loads) {
+            unassigned.extend(&lost);
         }
-        for share in shares.values_mut() {
-            share.retain(|task| !revoked.contains(task));
+        self.balance(input, &mut loads);
+        for are_connectors in [true, false] {
+            spread(&unassigned, are_connectors, &mut loads);
         }
+
+        let shares: Shares = loads.into_iter().map(|load| (load.member, load.jobs.into_iter().collect())).collect();
         self.previous = shares.values().flatten().chain(&lost).copied().collect();
-        self.revoked = revoked;
-        self.members = reported.keys().copied().collect();
-        self.generation = Some(generation);
-        (shares, delay)
+        self.members = shares.keys().copied().collect();
+        self.generation = Some(input.generation);
+        (shares, Some(self.delay).filter(|delay| *delay > Span::ZERO))
     }
 
-    /// `handleLostAssignments`. Returns the delay for which lost tasks are withheld.
-    fn handle_lost(
-        &mut self,
-        assignment_input: AssignmentInput<'_>,
-        lost: &ChunkedSet<u16>,
-        new: &mut ChunkedSet<u16>,
-        shares: &mut TaskAssignments,
-    ) -> Option<Span> {
-        let AssignmentInput { now, reported, max_delay, forgets, .. } = assignment_input;
-        if lost.is_empty() {
-            self.forget_delay();
-            return None;
+    /// Withholds the lost jobs, or gives them to the members that have waited for them (`handleLostAssignments`). Returns
+    /// whether they are to be assigned like new ones instead.
+    fn handle_lost(&mut self, input: AssignmentInput<'_>, lost: &Jobs, loads: &mut [Load]) -> bool {
+        if lost.is_empty() && !self.has_just_revoked {
+            self.reset_delay();
+            return false;
         }
-        match self.due {
-            // All previous members are still present, so one of them must have missed its assignment. Reassign without
-            // delay.
-            None if self.members.iter().all(|member| reported.contains_key(member)) => {
-                new.extend(lost);
-                None
-            }
-            _ if max_delay == Span::ZERO && !forgets => {
-                new.extend(lost);
-                None
-            }
-            Some(due) if now >= due => {
-                let candidates: Vec<MemberId> =
-                    self.candidates.iter().filter(|member| shares.contains_key(member)).copied().collect();
-                if candidates.is_empty() {
-                    new.extend(lost);
+        // If all previous members are still present, one of them must have missed its assignment.
+        let has_same_members = self.members.iter().all(|member| input.reported.contains_key(member));
+        if self.due.is_none() && has_same_members || input.max_delay == Span::ZERO && !input.forgets {
+            return true;
+        }
+
+        if self.due.is_some_and(|due| input.now >= due) {
+            let place = |member: &MemberId| loads.iter().position(|load| load.member == *member);
+            let waiting: Vec<usize> = self.candidates.iter().filter_map(place).collect();
+            for are_connectors in [true, false] {
+                let jobs = lost.iter().filter(|job| job.is_connector() == are_connectors);
+                for (job, index) in jobs.zip(waiting.iter().cycle()) {
+                    loads[*index].jobs.push(*job);
                 }
-                for (task, member) in lost.iter().zip(candidates.iter().cycle()) {
-                    shares.entry(*member).or_default().insert(*task);
-                }
-                self.forget_delay();
-                None
             }
-            due => {
-                let idle = shares.iter().filter(|(_, share)| share.is_empty());
-                self.candidates.extend(idle.map(|(member, _)| *member));
-                let due = *self.due.insert(due.unwrap_or(now + max_delay));
-                Some(due - now).filter(|delay| *delay > Span::ZERO)
+            self.reset_delay();
+            self.has_just_revoked = false;
+            return waiting.is_empty();
+        }
+
+        for load in loads {
+            if load.jobs.is_empty() && !self.candidates.contains(&load.member) {
+                self.candidates.push(load.member);
             }
         }
+        self.delay = *self.due.get_or_insert(input.now + input.max_delay) - input.now;
+        false
     }
 
-    fn forget_delay(&mut self) {
+    /// Revokes the jobs beyond each member's fair share, unless a delay is running or the last round did that too.
+    fn balance(&mut self, input: AssignmentInput<'_>, loads: &mut [Load]) {
+        if self.delay > Span::ZERO {
+            self.has_just_revoked = false;
+            return;
+        }
+        let surplus = [true, false].map(|are_connectors| surplus(input.configured, are_connectors, loads)).concat();
+        if surplus.is_empty() {
+            if std::mem::take(&mut self.has_just_revoked) {
+                self.successive_revocations = 0;
+            }
+            return;
+        }
+
+        if self.has_just_revoked && input.max_delay > Span::ZERO {
+            self.successive_revocations += 1;
+            let backoff = REVOCATION_BACKOFF.saturating_pow(self.successive_revocations);
+            self.delay = Span::from_ms(backoff.min(input.max_delay.as_ms()));
+            self.due = Some(input.now + self.delay);
+            return;
+        }
+        for load in loads {
+            load.jobs.retain(|job| !surplus.contains(job));
+        }
+        self.revoked.extend(surplus);
+        self.has_just_revoked = true;
+    }
+
+    fn reset_delay(&mut self) {
         self.candidates.clear();
         self.due = None;
+        self.delay = Span::ZERO;
     }
 }
 
-/// Returns the tasks that several members run; they are revoked from all of them.
-fn duplicated_tasks(reported: &TaskAssignments) -> ChunkedSet<u16> {
-    let mut seen = ChunkedSet::new();
-    reported.values().flatten().filter(|task| !seen.insert(**task)).copied().collect()
+/// A member's jobs during an assignment (`WorkerLoad`). Connectors and tasks are balanced separately.
+struct Load {
+    member: MemberId,
+    jobs: Vec<Job>,
 }
 
-/// `performTaskRevocation`: if some members are idle, returns the tasks to revoke from members with more than the
-/// average.
-fn surplus(tasks: u16, reported: &TaskAssignments, revoked: &ChunkedSet<u16>) -> Vec<u16> {
-    let own = |share: &ChunkedSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
-    let shares: Vec<Vec<u16>> = reported.values().map(own).collect();
-    if shares.iter().all(Vec::is_empty) || !shares.iter().any(Vec::is_empty) {
-        return Vec::new();
+impl Load {
+    fn of_kind(&self, are_connectors: bool) -> impl Iterator<Item = Job> {
+        self.jobs.iter().copied().filter(move |job| job.is_connector() == are_connectors)
     }
-    let max_share = usize::from(tasks).div_ceil(shares.len());
-    shares.iter().flat_map(|share| share.iter().take(share.len().saturating_sub(max_share))).copied().collect()
 }
 
-/// Gives a task to the member with the fewest.
-fn assign_to_least_loaded(shares: &mut TaskAssignments, task: u16) {
-    if let Some(share) = shares.values_mut().min_by_key(|share| share.len()) {
-        share.insert(task);
+/// Returns the jobs that several members run; they are revoked from all of them.
+fn duplicated(reported: &Shares) -> Jobs {
+    let mut seen = Jobs::new();
+    reported.values().flatten().filter(|job| !seen.insert(**job)).copied().collect()
+}
+
+/// Returns the jobs of one kind that members have beyond an even distribution (`loadBalancingRevocations`).
+fn surplus(configured: &Jobs, are_connectors: bool, loads: &[Load]) -> Vec<Job> {
+    assert!(!loads.is_empty(), "the leader is a member");
+    let total = configured.iter().filter(|job| job.is_connector() == are_connectors).count();
+    let mut extras = total % loads.len();
+    let mut surplus = Vec::new();
+    for load in loads {
+        let mut excess = load.of_kind(are_connectors).count().saturating_sub(total / loads.len());
+        if excess > 0 && extras > 0 {
+            excess -= 1;
+            extras -= 1;
+        }
+        surplus.extend(load.of_kind(are_connectors).take(excess));
+    }
+    surplus
+}
+
+/// Gives each job of one kind to the member with the fewest (`assignConnectors`, `assignTasks`).
+fn spread(jobs: &[Job], are_connectors: bool, loads: &mut [Load]) {
+    loads.sort_by_key(|load| (load.of_kind(are_connectors).count(), load.member));
+    for job in jobs.iter().filter(|job| job.is_connector() == are_connectors) {
+        if let Some(load) = loads.iter_mut().min_by_key(|load| load.of_kind(are_connectors).count()) {
+            load.jobs.push(*job);
+        }
     }
 }
 
@@ -166,8 +212,10 @@ mod tests {
 
     const DELAY: Span = Span::from_secs(300);
 
-    fn shares(of: &[(u64, &[u16])]) -> TaskAssignments {
-        of.iter().map(|(member, tasks)| (MemberId(*member), tasks.iter().copied().collect())).collect()
+    fn shares(of: &[(u64, &[u16])]) -> Shares {
+        of.iter()
+            .map(|(member, tasks)| (MemberId(*member), tasks.iter().copied().map(Job::SourceTask).collect()))
+            .collect()
     }
 
     /// A group leader that assigns once per generation and receives each of its own assignments. The fields are the
@@ -179,7 +227,7 @@ mod tests {
             Self(Assignor::default(), 0, DELAY, false)
         }
 
-        fn ask(&mut self, at: u64, tasks: u16, reported: &[(u64, &[u16])]) -> (TaskAssignments, Option<Span>) {
+        fn ask(&mut self, at: u64, tasks: u16, reported: &[(u64, &[u16])]) -> (Shares, Option<Span>) {
             let completed = (self.1 > 0).then_some(self.1);
             self.1 += 1;
             let now = Instant::ZERO + Span::from_secs(at);
@@ -187,7 +235,42 @@ mod tests {
             let generation = self.1;
             let max_delay = self.2;
             let forgets = self.3;
-            self.0.assign(AssignmentInput { now, tasks, reported, generation, completed, max_delay, forgets })
+            let configured = &(0..tasks).map(Job::SourceTask).collect();
+            self.0.assign(AssignmentInput { now, configured, reported, generation, completed, max_delay, forgets })
+        }
+    }
+
+    /// Parses `a=c,s0 b=`, in which a letter stands for a worker or a connector.
+    fn parse(text: &str) -> Shares {
+        let job = |word: &str| match ["c", "h", "s", "c0", "h0"].iter().position(|known| *known == word) {
+            Some(number) => Job::decode(number as u16),
+            None => Job::SourceTask(word[1..].parse().unwrap()),
+        };
+        let share =
+            |part: &str| (MemberId(part.as_bytes()[0].into()), part[2..].split_terminator(',').map(job).collect());
+        text.split(' ').map(share).collect()
+    }
+
+    #[test]
+    fn assignments_and_delays_are_those_of_kafkas_assignor() {
+        let mut assignor = Assignor::default();
+        for line in include_str!("../../../../../tests/kafka-tables/mirror-tasks.tsv").lines().skip(2) {
+            let row = Vec::from_iter(line.split('\t'));
+            let [generation, time, max_delay, tasks, delay] = [1, 2, 3, 4, 7].map(|at| row[at].parse::<u64>().unwrap());
+            if generation == 1 {
+                assignor = Assignor::default();
+            }
+
+            let (assigned, waits) = assignor.assign(AssignmentInput {
+                now: Instant::ZERO + Span::from_ms(time),
+                configured: &(0..Job::SourceTask(tasks as u16).encode()).map(Job::decode).collect(),
+                reported: &parse(row[5]),
+                generation: generation as i32,
+                completed: assignor.generation,
+                max_delay: Span::from_ms(max_delay),
+                forgets: false,
+            });
+            assert_eq!((assigned, waits.unwrap_or_default().as_ms()), (parse(row[6]), delay), "{line}");
         }
     }
 

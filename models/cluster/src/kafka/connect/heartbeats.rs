@@ -11,6 +11,7 @@ use std::hash::Hash;
 use faultline_types::id::ValueId;
 use faultline_types::time::{Instant, Span};
 
+use super::job::Job;
 use super::worker_group::WorkerGroup;
 use crate::kafka::client::{ClientSpec, KafkaProducer};
 use crate::kafka::config::ProducerConfig;
@@ -65,7 +66,7 @@ impl Heartbeats {
     /// Must be called after each input. Returns the time of its next timed action.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
         self.group.run(ctx, false);
-        if self.group.assigned_tasks().is_empty() {
+        if !self.group.assigned().contains(&Job::HeartbeatTask) {
             self.stop(ctx);
             return None;
         }

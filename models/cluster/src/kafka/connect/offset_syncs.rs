@@ -28,7 +28,7 @@ pub(super) enum SyncRule {
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct SyncWriter {
     previous: Option<OffsetSync>,
-    /// The last sync emitted.
+    /// The last regular sync.
     published: Option<OffsetSync>,
     /// The newest record, if no sync was emitted for it.
     delayed: Option<OffsetSync>,
@@ -58,11 +58,9 @@ impl SyncWriter {
     }
 
     /// Returns the delayed sync to emit on an offset commit, which makes translation exact for an idle partition
-    /// (KAFKA-15906).
+    /// (KAFKA-15906). It does not postpone the next regular sync.
     pub(super) fn committed(&mut self) -> Option<OffsetSync> {
-        let sync = self.delayed.take()?;
-        self.published = Some(sync);
-        Some(sync)
+        self.delayed.take()
     }
 }
 
@@ -200,6 +198,32 @@ mod tests {
                 );
                 let again = copies[read].downstream - position;
                 assert!(again <= 200 + 4 * lag, "seed {seed}: {again} records re-read for a lag of {lag}");
+            }
+        }
+    }
+
+    #[test]
+    fn offsets_are_translated_as_kafkas_classes_translate_them() {
+        let table = include_str!("../../../../../tests/kafka-tables/mirror-offsets.tsv");
+        let rows = Vec::from_iter(table.lines().skip(2).map(|line| Vec::from_iter(line.split('\t'))));
+        for history in rows.chunk_by(|one, next| one[0] == next[0]) {
+            let (mut writer, mut store, mut downstream) = (SyncWriter::default(), None::<SyncStore>, 0);
+            for row in history {
+                let [max_lag, first, count, commits, offset] = [0, 1, 2, 3, 4].map(|at| row[at].parse().unwrap());
+                let mut syncs = Vec::from_iter((0..count).map(|index| at(first + index, downstream + index)));
+                syncs.retain(|sync| writer.copied(*sync, SyncRule::Distance(max_lag)));
+                if commits == 1 {
+                    syncs.extend(writer.committed());
+                }
+                downstream += count;
+
+                for sync in syncs {
+                    match &mut store {
+                        Some(store) => store.insert(sync),
+                        None => store = Some(SyncStore::new(sync)),
+                    }
+                }
+                assert_eq!(store.as_ref().unwrap().translate(offset, false), row[5].parse().ok(), "{row:?}");
             }
         }
     }

@@ -10,6 +10,7 @@ use std::hash::Hash;
 
 use faultline_types::defect::Defect;
 use faultline_types::id::{Topic, TopicPartition, ValueId};
+use faultline_types::kafka::connect::Tolerance;
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 use faultline_types::waits;
@@ -31,7 +32,7 @@ pub(super) struct TaskSpec {
     pub(super) consumer: ClientSpec<ConsumerConfig>,
     /// Writes to the remote partitions, listed in the same order.
     pub(super) producer: ClientSpec<ProducerConfig>,
-    /// Writes offset syncs to the source.
+    /// Writes offset syncs.
     pub(super) syncs: ClientSpec<ProducerConfig>,
     /// Bytes of a record's payload.
     pub(super) record_size: u32,
@@ -42,6 +43,7 @@ pub(super) struct TaskSpec {
     pub(super) syncs_quiet_tails: bool,
     /// Whether its clients follow leader hints (KIP-951, since 3.7).
     pub(super) follows_leader_hints: bool,
+    pub(super) tolerance: Tolerance,
 }
 
 /// Size of an offset sync in bytes: topic name, partition, two offsets.
@@ -93,6 +95,7 @@ pub(super) struct SourceTask {
     syncs_quiet_tails: bool,
     /// [`Defect::CommitBeforeFlush`]
     stores_early: bool,
+    tolerance: Tolerance,
     pub(super) flush_due: Instant,
     /// The deadline for a graceful stop, set once the task is stopping.
     pub(super) stops_by: Option<Instant>,
@@ -145,6 +148,7 @@ impl SourceTask {
             sync_rule: spec.sync_rule,
             syncs_quiet_tails: spec.syncs_quiet_tails,
             stores_early,
+            tolerance: spec.tolerance,
             flush_due,
             stops_by: None,
             failed: None,
@@ -174,7 +178,7 @@ impl SourceTask {
             self.producer.run(ctx);
             self.settle();
             if self.failed.is_some() {
-                // `WorkerTask.onFailure`: a failed task is not restarted.
+                // `WorkerTask.onFailure`: Connect itself does not restart a failed task.
                 return self.close(ctx);
             }
             if !self.send_fetched(ctx) {
@@ -218,6 +222,9 @@ impl SourceTask {
                             replace_or_add(&mut self.syncs, mirrored.number, sync);
                         }
                     }
+                }
+                Err(_) if self.tolerance == Tolerance::All => {
+                    self.mirrored_partitions[copy].acknowledge(result.value);
                 }
                 Err(error) => self.failed = Some(error),
             }

@@ -6,12 +6,13 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
+use faultline_types::fingerprint::IfSet;
 use faultline_types::id::{BrokerId, Group, MemberId, Topic, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
-use super::assignor::{AssignmentInput, Assignor, TaskAssignments};
+use super::assignor::{AssignmentInput, Assignor, Shares};
+use super::job::{Job, Jobs};
 use super::{ConnectConfig, MirrorConfig};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::channel::ChannelLimits;
@@ -65,7 +66,7 @@ enum Stage {
 pub(super) struct WorkerGroup {
     config: Arc<ConnectConfig>,
     group: Group,
-    tasks: u16,
+    configured: Jobs,
     defects: Defects,
     network: Network,
     assignor: Assignor,
@@ -78,8 +79,10 @@ pub(super) struct WorkerGroup {
     generation: Option<i32>,
     /// The last generation whose assignment was received.
     completed: Option<i32>,
-    /// The tasks assigned to this worker.
-    assigned_tasks: ChunkedSet<u16>,
+    /// The generation of the last assignment if that revoked jobs, or else -1. Kafka's metadata lists those jobs.
+    revoked_in: i32,
+    /// The jobs assigned to this worker.
+    assigned: Jobs,
     heartbeat: Option<u32>,
     heartbeat_due: Instant,
     /// The session counts as lost if no heartbeat succeeds by this time.
@@ -90,18 +93,19 @@ pub(super) struct WorkerGroup {
     /// that is still in flight.
     scheduled_rebalance_at: Option<Instant>,
     pending_rebalance_at: Option<Instant>,
+    /// Whether this worker's last assignment, as leader, left out a task that mirrors records or offsets.
+    has_unassigned_task: bool,
     not_before: Instant,
     alarm: Alarm,
 }
 
 impl WorkerGroup {
-    /// Creates a worker that has not joined yet. `tasks` is the total number of tasks. It backs off and rebootstraps as
-    /// the consumer `client` would.
+    /// Creates a worker that has not joined yet. It backs off and rebootstraps as the consumer `client` would.
     pub(super) fn new(
         client: ClientSpec<ConsumerConfig>,
         group: Group,
         config: Arc<ConnectConfig>,
-        tasks: u16,
+        configured: Jobs,
     ) -> Self {
         let ClientSpec { number, config: like, bootstrap, defects, .. } = client;
         let backoff = Backoff::new(like.retry_backoff_ms, like.retry_backoff_max_ms);
@@ -111,7 +115,7 @@ impl WorkerGroup {
             network: Network::new(number, bootstrap, LIMITS, REQUEST_TIMEOUT, metadata).recovering(recovery),
             config,
             group,
-            tasks,
+            configured,
             defects,
             assignor: Assignor::default(),
             started: false,
@@ -121,13 +125,15 @@ impl WorkerGroup {
             member: None,
             generation: None,
             completed: None,
-            assigned_tasks: ChunkedSet::new(),
+            revoked_in: -1,
+            assigned: Jobs::new(),
             heartbeat: None,
             heartbeat_due: Instant::ZERO,
             session_until: Instant::ZERO,
             revoke_tasks_at: None,
             scheduled_rebalance_at: None,
             pending_rebalance_at: None,
+            has_unassigned_task: false,
             not_before: Instant::ZERO,
             alarm: Alarm::new(number, Wake::Group),
         }
@@ -139,19 +145,14 @@ impl WorkerGroup {
         self.network.start(ctx);
     }
 
-    /// Returns the tasks that the worker should be running.
-    pub(super) fn assigned_tasks(&self) -> &ChunkedSet<u16> {
-        &self.assigned_tasks
-    }
-
-    /// Returns the total number of tasks.
-    pub(super) fn tasks(&self) -> u16 {
-        self.tasks
+    /// Returns the jobs that the worker should be running.
+    pub(super) fn assigned(&self) -> &Jobs {
+        &self.assigned
     }
 
     /// Returns the time until which this worker, as leader, withholds a departed worker's tasks.
     pub(super) fn delayed_rebalance_until(&self) -> Option<Instant> {
-        self.scheduled_rebalance_at
+        if self.has_unassigned_task { self.scheduled_rebalance_at } else { None }
     }
 
     /// Returns whether an input belongs to this client.
@@ -200,7 +201,7 @@ impl WorkerGroup {
         }
         self.network.shut(ctx);
         self.alarm.cancel(ctx);
-        self.assigned_tasks.clear();
+        self.assigned.clear();
         self.started = false;
     }
 
@@ -238,7 +239,7 @@ impl WorkerGroup {
         }
         let Some(coordinator) = self.coordinator else {
             if self.revoke_tasks_at.take_if(|until| now >= *until).is_some() {
-                self.assigned_tasks.clear();
+                self.assigned.clear();
                 self.rejoin();
             }
             return self.find_coordinator(ctx);
@@ -324,9 +325,11 @@ impl WorkerGroup {
             rebalance_timeout,
             strategies: [PROTOCOL].into(),
             subscription: Subscription {
-                generation: Default::default(),
+                // This makes the owned jobs part of the metadata, so that a revocation starts the next rebalance
+                // (`IncrementalCooperativeConnectProtocol.serializeMetadata`).
+                generation: IfSet(Some(self.revoked_in)),
                 topics: Arc::default(),
-                owned: to_partitions(&self.assigned_tasks),
+                owned: to_partitions(&self.assigned),
                 encoded: Default::default(),
                 instance: Default::default(),
             },
@@ -417,33 +420,36 @@ impl WorkerGroup {
     }
 
     fn assign_tasks(&mut self, now: Instant, joined: &Joined) -> Assignment {
-        let reported: TaskAssignments =
-            joined.members.iter().map(|(id, member_metadata)| (*id, to_tasks(&member_metadata.owned))).collect();
+        let reported: Shares =
+            joined.members.iter().map(|(id, member_metadata)| (*id, to_jobs(&member_metadata.owned))).collect();
         let (shares, delay) = self.assignor.assign(AssignmentInput {
             now,
-            tasks: self.tasks,
+            configured: &self.configured,
             reported: &reported,
             generation: joined.generation,
             completed: self.completed,
             max_delay: MirrorConfig::ms(self.config.scheduled_rebalance_max_delay_ms),
             forgets: self.defects.has(Defect::LostTasksForgotten),
         });
+        let mut tasks = self.configured.iter().filter(|job| matches!(job, Job::SourceTask(_) | Job::CheckpointTask));
+        self.has_unassigned_task = tasks.any(|task| shares.values().all(|share| !share.contains(task)));
         self.pending_rebalance_at = delay.map(|delay| now + delay);
         shares.iter().map(|(member, tasks)| (*member, to_partitions(tasks))).collect()
     }
 
     fn on_synced(&mut self, ctx: &mut Ctx<'_>, answer: Result<Arc<[TopicPartition]>, ErrorCode>) {
         let share = match answer {
-            Ok(share) => to_tasks(&share),
+            Ok(share) => to_jobs(&share),
             Err(error) => {
                 self.stage = Stage::Unjoined;
                 return self.on_error(ctx, error);
             }
         };
         // A worker that had tasks revoked rejoins immediately, so that they can be reassigned.
-        let gave_up = !self.assigned_tasks.is_subset(&share);
+        let gave_up = !self.assigned.is_subset(&share);
         self.stage = if gave_up { Stage::Unjoined } else { Stage::Stable };
-        self.assigned_tasks = share;
+        self.revoked_in = if gave_up { self.generation.unwrap_or(-1) } else { -1 };
+        self.assigned = share;
         self.completed = self.generation;
         self.scheduled_rebalance_at = self.pending_rebalance_at;
     }
@@ -466,10 +472,10 @@ impl WorkerGroup {
     }
 }
 
-fn to_partitions(tasks: &ChunkedSet<u16>) -> Arc<[TopicPartition]> {
-    tasks.iter().map(|task| TopicPartition { topic: TASKS, partition: *task }).collect()
+fn to_partitions(jobs: &Jobs) -> Arc<[TopicPartition]> {
+    jobs.iter().map(|job| TopicPartition { topic: TASKS, partition: job.encode() }).collect()
 }
 
-fn to_tasks(partitions: &[TopicPartition]) -> ChunkedSet<u16> {
-    partitions.iter().map(|partition| partition.partition).collect()
+fn to_jobs(partitions: &[TopicPartition]) -> Jobs {
+    partitions.iter().map(|partition| Job::decode(partition.partition)).collect()
 }

@@ -1,7 +1,9 @@
 //! The properties of a MirrorMaker flow: its workers and connectors, the source consumer and the target producer.
 
+use super::choices::{MirrorMode, SyncLocation, Tolerance};
 use super::name_filter::NameFilter;
 use super::replication_policy::ReplicationPolicy;
+use super::selection::{NARROW_EXCLUSIONS, mirrors_internal_suffix};
 use crate::kafka::bootstrap::BOOTSTRAP_BROKERS;
 use crate::kafka::config::{Acks, ConsumerConfig, OffsetReset, ProducerConfig};
 use crate::kafka::kraft::rules::KraftRelease;
@@ -9,12 +11,15 @@ use crate::options::{OptionError, options};
 use crate::release::Release;
 use crate::time::Span;
 
+/// Most source tasks of a flow. A process has at most 256 clients, and each task needs three.
+pub const MAX_TASKS: u16 = 64;
+
 options! {
     /// The options of workers and of `MirrorSourceConnector`, with the defaults of Kafka 3.6 (`DistributedConfig`,
     /// `WorkerConfig`, `MirrorConnectorConfig`).
     pub struct ConnectConfig {
         /// Maximum number of tasks; partitions are assigned to them round-robin.
-        tasks_max: u16 = 1, "tasks.max" in 1..=64;
+        tasks_max: u16 = 1, "tasks.max" in 1..=MAX_TASKS;
         /// Topics to mirror (`DefaultTopicFilter`).
         topics: NameFilter = NameFilter::new(".*"), "topics";
         /// Topics to exclude from mirroring.
@@ -60,7 +65,32 @@ options! {
         scheduled_rebalance_max_delay_ms: u32 = 300_000, "scheduled.rebalance.max.delay.ms" in 0..=2_147_483_647;
         /// Time a stopping task may take to finish its in-flight records.
         task_shutdown_graceful_timeout_ms: u32 = 5_000, "task.shutdown.graceful.timeout.ms" in 0..=3_600_000;
+        /// The reaction to a record that cannot be written to the target.
+        errors_tolerance: Tolerance = Tolerance::None, "errors.tolerance";
+        /// The cluster that holds the offset syncs.
+        offset_syncs_topic_location: SyncLocation = SyncLocation::Source, "offset-syncs.topic.location";
+        /// Replication factor of the offset syncs. Like the next three, it is capped at the number of brokers.
+        offset_syncs_topic_replication_factor: u16 = 3, "offset-syncs.topic.replication.factor" in 1..=32_767;
+        /// Replication factor of the checkpoints.
+        checkpoints_topic_replication_factor: u16 = 3, "checkpoints.topic.replication.factor" in 1..=32_767;
+        /// Replication factor of the heartbeats.
+        heartbeats_topic_replication_factor: u16 = 3, "heartbeats.topic.replication.factor" in 1..=32_767;
+        /// Replication factor of the source offsets.
+        offset_storage_replication_factor: u16 = 3, "offset.storage.replication.factor" in 1..=32_767;
+        /// The way in which the connectors are run. It is not a Kafka property, and neither are the next three.
+        deployment_mode: MirrorMode = MirrorMode::Dedicated, "deployment.mode";
+        /// Mean time that a restarted worker needs before it connects. Each start varies it by up to a third.
+        deployment_start_up_ms: u32 = 0, "deployment.start.up.ms" in 0..=3_600_000;
+        /// Whether an operator restarts failed tasks, as Strimzi's `autoRestart` does.
+        deployment_auto_restart: bool = false, "deployment.auto.restart";
+        /// Most successive restarts of failed tasks (`maxRestarts`).
+        deployment_max_restarts: Option<u32> = None, "deployment.max.restarts";
     }
+}
+
+/// Returns whether a flow's processes also run a worker on the source cluster, which writes the heartbeats there.
+pub fn has_source_worker(config: &ConnectConfig) -> bool {
+    config.emit_heartbeats_enabled && config.deployment_mode == MirrorMode::Dedicated
 }
 
 options! {
@@ -106,7 +136,7 @@ impl SourceWorkerConfig {
 }
 
 impl ConnectConfig {
-    /// Returns whether a source topic is mirrored.
+    /// Returns whether the filters accept a source topic.
     pub fn copies(&self, topic: &str) -> bool {
         self.topics.matches(topic) && !self.topics_exclude.matches(topic)
     }
@@ -118,7 +148,7 @@ impl ConnectConfig {
 
     /// Returns whether heartbeats are written to the source and mirrored to the target.
     pub fn copies_heartbeats(&self) -> bool {
-        self.emit_heartbeats_enabled && self.heartbeats_replication_enabled
+        has_source_worker(self) && self.heartbeats_replication_enabled
     }
 
     /// Returns whether the offsets of a source group are translated.
@@ -159,10 +189,14 @@ impl MirrorConfig {
     /// (`MirrorConnectorConfig.sourceConsumerConfig`, `Worker.baseProducerConfigs`), which retry a record practically
     /// forever.
     pub fn of_release(release: Option<KraftRelease>) -> Self {
+        let mut connect = ConnectConfig::default();
+        if mirrors_internal_suffix(release) {
+            connect.topics_exclude = NameFilter::new(NARROW_EXCLUSIONS);
+        }
         Self {
             source_worker: SourceWorkerConfig::default(),
             client_version: None,
-            connect: ConnectConfig::default(),
+            connect,
             consumer: ConsumerConfig {
                 auto_offset_reset: OffsetReset::Earliest,
                 enable_auto_commit: false,

@@ -1,13 +1,16 @@
 //! Configuration and limits of MirrorMaker 2.
 
+mod choices;
 mod config;
 mod name_filter;
 mod reader;
 mod replication_policy;
+pub mod selection;
 
 use std::sync::Arc;
 
-pub use self::config::{ConnectConfig, MirrorConfig, SourceWorkerConfig};
+pub use self::choices::{MirrorMode, SyncLocation, Tolerance};
+pub use self::config::{ConnectConfig, MAX_TASKS, MirrorConfig, SourceWorkerConfig, has_source_worker};
 pub use self::name_filter::NameFilter;
 pub use self::reader::Reader;
 pub use self::replication_policy::ReplicationPolicy;

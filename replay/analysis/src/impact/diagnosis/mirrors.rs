@@ -1,11 +1,14 @@
 //! Follows a mirror's wait for a record: to its source, to its target, or to the group of its workers.
 
+use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::mirror::Mirror;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::time::Instant;
 use faultline_types::waits::Read;
 
 use super::chain::{Hop, Subject};
 use super::{Chain, Diagnosis, Reason};
+use crate::impact::state::State;
 
 /// The cluster whose names and settings a chain uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,7 +43,7 @@ impl MirrorDiagnosis<'_> {
                 };
                 match self.running().find_map(unreachable) {
                     Some(chain) => (Side::Source, chain),
-                    None => (Side::Target, self.without_task(since)),
+                    None => (Side::Target, self.lost_target().unwrap_or_else(|| self.without_task(since))),
                 }
             }
         }
@@ -62,6 +65,20 @@ impl MirrorDiagnosis<'_> {
 
     fn running(&self) -> impl Iterator<Item = ProcessId> {
         self.workers.iter().copied().filter(|worker| self.target.state.is_running(*worker))
+    }
+
+    /// Explains why a real worker reaches no broker of the target, whose remote and internal topics are not observed.
+    fn lost_target(&self) -> Option<Chain> {
+        if self.target.facts.is_some() {
+            return None;
+        }
+        self.running().find_map(|worker| {
+            let outages = self.target.state.deployment.brokers().map(|(_, broker)| self.target.outage(worker, broker));
+            let mut outages = outages.collect::<Option<Vec<_>>>()?;
+            let mut chain = outages.pop()?.chain();
+            chain.faults.extend(outages.into_iter().filter_map(|outage| outage.fault));
+            Some(chain.of(Subject::Tasks(worker)))
+        })
     }
 
     /// Explains why no worker runs a task.
@@ -94,5 +111,24 @@ impl MirrorDiagnosis<'_> {
         let rebalance = || state.rebalancing.contains(&group).then(|| Reason::Rebalance.by(faults));
         let found = self.running().find_map(request).or_else(|| workers.iter().find_map(absent));
         found.or_else(rebalance).unwrap_or_else(Chain::unknown)
+    }
+}
+
+impl State {
+    fn mirror_of(&self, worker: ProcessId) -> Option<&Mirror> {
+        let ProcessKind::Mirror { mirror, .. } = self.deployment.process(worker)?.kind else { return None };
+        Some(&self.scenario.mirrors[mirror])
+    }
+
+    /// Returns whether an operator restarts the failed tasks of a worker.
+    pub(in crate::impact) fn restarts_tasks(&self, worker: ProcessId) -> bool {
+        self.mirror_of(worker).is_some_and(|mirror| mirror.config.connect.deployment_auto_restart)
+    }
+
+    /// Returns the `max.request.size` of a worker's producer, if the source's records exceed it.
+    pub(in crate::impact) fn exceeded_request_size(&self, worker: ProcessId) -> Option<u32> {
+        let mirror = self.mirror_of(worker)?;
+        let limit = mirror.config.producer.max_request_size;
+        (self.scenario.seen_from(mirror.from).workload.record_size > limit).then_some(limit)
     }
 }

@@ -83,6 +83,9 @@ impl Checkpoints {
         now: Instant,
     ) {
         let Some(group) = self.groups.get_mut(group).filter(|_| self.worker.is_some()) else { return };
+        if group.has_failed_over {
+            return;
+        }
         let mut held = Span::ZERO;
         for (partition, committed) in offsets {
             let Some(mirrored) = all.get(partition) else { continue };
@@ -106,15 +109,45 @@ impl Checkpoints {
         if held > self.emit_interval * ROUNDS {
             group.result.without_sync = group.result.without_sync.max(held);
         }
-        group.result.largest_lag = group.result.largest_lag.max(group.lag(all, self.sync_interval.is_some()));
+        // Until its first rounds, a new flow says nothing about one that has been running.
+        let is_overdue = group.due().is_some_and(|due| due < now);
+        let has_synced = is_overdue || group.positions.values().any(|position| position.synced > 0);
+        if is_overdue || group.positions.values().any(|position| position.downstream.is_some()) {
+            let lag = group.lag(all, self.sync_interval.is_some() && has_synced);
+            group.result.largest_lag = group.result.largest_lag.max(lag);
+        }
     }
 
-    /// Handles the start of a member at the target.
+    /// Handles a read of a group's offsets at the source. If the group lags, the round that read them need not write a
+    /// checkpoint, because the store keeps only a few of the older offset syncs.
+    pub(super) fn on_served(
+        &mut self,
+        group: &Group,
+        offsets: &[(TopicPartition, Option<u64>)],
+        all: &Partitions,
+        now: Instant,
+    ) {
+        let Some(group) = self.groups.get_mut(group) else { return };
+        for (partition, committed) in offsets {
+            if let (Some(position), Some(mirrored)) = (group.positions.get_mut(partition), all.get(partition))
+                && position.downstream.is_some()
+                && committed.is_some_and(|committed| committed + self.sync_distance < mirrored.copied)
+            {
+                let due = position.due.take();
+                group.end_wait(due, now);
+            }
+        }
+    }
+
+    /// Handles the start of a member at the target. The group needs no further translation.
     pub(super) fn on_failover(&mut self, group: &Group, now: Instant) {
         if let Some(group) = self.groups.get_mut(group) {
             group.has_failed_over = true;
-            let due = group.sync_due.take();
-            group.end_wait(due, now);
+            group.end_wait(group.due(), now);
+            group.sync_due = None;
+            for position in group.positions.values_mut() {
+                position.due = None;
+            }
         }
     }
 

@@ -9,6 +9,8 @@ use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, FaultId, Group, ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::connect::Tolerance;
+use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -52,6 +54,10 @@ pub(super) struct Flow {
     overtaken: u64,
     checkpoints: Checkpoints,
     samples: ChunkedMap<Side, Episodes>,
+    /// The largest lag of the current stall, and the samples since. They count only if the lag grows beyond it again.
+    peak: Span,
+    draining: Vec<(Side, Chain, Instant)>,
+    tolerance: Tolerance,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -62,6 +68,8 @@ struct Mirrored {
     copied: u64,
     /// The end offset of the remote partition.
     target_end: u64,
+    /// The last record that `errors.tolerance=all` dropped.
+    dropped: Option<(ValueId, ErrorCode)>,
     episodes: Vec<Episode>,
 }
 
@@ -104,6 +112,9 @@ impl Flow {
             pauses: Vec::new(),
             overtaken: 0,
             samples: ChunkedMap::new(),
+            peak: Span::ZERO,
+            draining: Vec::new(),
+            tolerance: mirror.config.connect.errors_tolerance,
             checkpoints: Checkpoints::new(scenario, mirror),
         }
     }
@@ -117,6 +128,9 @@ impl Flow {
             match &seen.what {
                 Observation::CommitOk { group, offsets, .. } if cluster == Some(self.source) => {
                     self.checkpoints.on_commit(group, offsets, &self.partitions, seen.at.max(state.start));
+                }
+                Observation::OffsetsServed { group, offsets, .. } if cluster == Some(self.source) => {
+                    self.checkpoints.on_served(group, offsets, &self.partitions, seen.at);
                 }
                 Observation::Subscribe { group, .. } if cluster == Some(self.target) => {
                     self.checkpoints.on_failover(group, seen.at);
@@ -149,28 +163,43 @@ impl Flow {
             }
             Observation::SendOk { partition, value, offset, .. } => {
                 let Some(source) = self.sources.get(partition).copied() else { return false };
-                if let Some(since) = self.on_copy(worker, source, *value, *offset, reads) {
+                let mirrored = self.partitions.entry(source).or_default();
+                mirrored.target_end = offset.unwrap_or(mirrored.target_end) + 1;
+                if let Some(since) = self.pass(worker, source, *value, reads) {
                     self.add_wait(source, since, seen.at);
                 }
                 self.last_copy = seen.at;
                 return true;
+            }
+            Observation::SendFail { partition, value, error }
+            | Observation::SendUnknown { partition, value, error }
+                if self.tolerance == Tolerance::All =>
+            {
+                let Some(source) = self.sources.get(partition).copied() else { return false };
+                self.partitions.entry(source).or_default().dropped = Some((*value, *error));
+                if let Some(since) = self.pass(worker, source, *value, reads) {
+                    self.add_wait(source, since, seen.at);
+                }
             }
             _ => {}
         }
         false
     }
 
-    /// Moves past a copied record. Returns the time since which the target has waited for it, unless it is a duplicate.
-    fn on_copy(
+    /// Returns the last record of a source partition that the flow dropped, with the error of its send.
+    pub(super) fn dropped(&self, partition: TopicPartition) -> Option<(ValueId, ErrorCode)> {
+        self.partitions.get(&partition)?.dropped
+    }
+
+    /// Moves past a record. Returns the time since which the target has waited for it, unless it is a duplicate.
+    fn pass(
         &mut self,
         worker: ProcessId,
         partition: TopicPartition,
         value: ValueId,
-        downstream: Option<u64>,
         reads: &mut Reads,
     ) -> Option<Instant> {
         let mirrored = self.partitions.get_mut(&partition)?;
-        mirrored.target_end = downstream.unwrap_or(mirrored.target_end) + 1;
         let in_flight = self.in_flight.get_mut(&(worker, partition))?;
         let index = in_flight.iter().position(|(_, it)| *it == value)?;
         let (offset, _) = in_flight.remove(index).filter(|(offset, _)| *offset >= mirrored.copied)?;
@@ -201,23 +230,43 @@ impl Flow {
     }
 
     /// Diagnoses the oldest record that is late, or else an overdue checkpoint. `reads` is the source's.
-    pub(super) fn sample(&mut self, reads: &Reads, source: &State, target: &State, facts: &dyn Facts) {
+    pub(super) fn sample(&mut self, reads: &Reads, source: &State, target: &State, facts: Option<&dyn Facts>) {
         let Some(started) = self.started else { return };
         let now = source.now;
         let waiting =
             |(id, it): (&TopicPartition, &Mirrored)| Some((reads.log(*id)?.pending(it.copied).next()?.2, *id));
         let oldest = self.partitions.iter().filter_map(waiting).min();
         let late = oldest.filter(|(since, _)| now >= started.max(*since) + self.usual_lag + MIRROR_STALL);
+        if late.is_none() {
+            self.peak = Span::ZERO;
+            self.draining.clear();
+        }
         let diagnosis = || MirrorDiagnosis {
-            source: Diagnosis::with_facts(source, Some(facts)),
-            target: Diagnosis::with_facts(target, Some(facts)),
+            source: Diagnosis::with_facts(source, facts),
+            target: Diagnosis::with_facts(target, facts),
             workers: &self.workers,
         };
         let (side, chain) = match (late, self.checkpoints.overdue(now)) {
             (Some((since, id)), _) => diagnosis().record(id, since),
-            (None, Some((group, since))) => diagnosis().checkpoint(group, checkpoints::log_of(self.source), since),
-            (None, None) => return,
+            // The checkpoints of a real mirror are not observed.
+            (None, Some((group, since))) if facts.is_some() => {
+                diagnosis().checkpoint(group, checkpoints::log_of(self.source), since)
+            }
+            (None, _) => return,
         };
+
+        // The limits that a flow meets while it works off a backlog did not cause the lag.
+        let lag = late.map_or(Span::ZERO, |(since, _)| now - since);
+        self.draining.push((side, chain, now));
+        if lag >= self.peak {
+            self.peak = lag;
+            for (side, chain, at) in std::mem::take(&mut self.draining) {
+                self.add_sample(side, chain, at);
+            }
+        }
+    }
+
+    fn add_sample(&mut self, side: Side, chain: Chain, now: Instant) {
         // A flow that one side slows down is now and then busy with the other. That is part of the same stall.
         match self.samples.iter_mut().find(|(other, episodes)| **other != side && episodes.current(now).is_some()) {
             Some((_, episodes)) if !chain.is_known() => episodes.add([Chain::unknown()], now),

@@ -125,11 +125,10 @@ impl<'a> Placement<'a> {
         let [sources, targets] = [&source, &target].map(|kafka| Vec::from_iter(kafka.initial_brokers()));
         let tasks = tuning.connections(config.connect.tasks_max.into()) as usize;
         let is_named = !self.cluster.workload.named_topics.is_empty();
+        let is_mirrored = faultline_scenario::mirror::selector(all, mirror);
         let mut reads: BTreeMap<_, u64> = BTreeMap::new();
         let mut writes: BTreeMap<_, u64> = BTreeMap::new();
-        for (index, partition) in
-            self.partitions.iter().filter(|it| !is_named || config.connect.copies(it.topic)).enumerate()
-        {
+        for (index, partition) in self.partitions.iter().filter(|it| !is_named || is_mirrored(it.topic)).enumerate() {
             let Some(leader) = sources.iter().position(|broker| partition.replicas.first() == Some(&broker.id)) else {
                 continue;
             };

@@ -1,5 +1,7 @@
 //! The first screen of a run: what happened, what it cost, why, and what to do. [`verdict`] has all findings and causes.
 
+mod mirrors;
+
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
@@ -27,7 +29,8 @@ use super::{applications, causes, failure, numbers, violations};
 use crate::plan::Plan;
 use crate::rerun::allowance::LOSSES_BY_SETTINGS;
 use crate::result::{
-    ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, RunResult, UNSAFE_STOP, failed_symptom, open_outages,
+    ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, RunResult, UNSAFE_STOP, failed_symptom,
+    open_outages,
 };
 
 /// Most incidents in a sentence, and in the list of faults. The others are counted.
@@ -136,7 +139,7 @@ impl<'a> Summary<'a> {
                 Kind::MetadataStall => index == 0,
                 Kind::ConsumerDelay | Kind::CommitOutage => outlasts_writes,
                 ENDLESS_READ_OUTAGE => !has(result, Kind::UnreadRecords) && !open_outages(result).writes,
-                Kind::SplitBrain | Kind::MirrorLag => true,
+                Kind::SplitBrain => true,
                 Kind::NoOutage => !covered.contains(&Kind::Availability) && !has(result, Kind::Stopped),
                 Kind::NotRecovered => !result.scorecard().more.marks.has(Mark::NoRecovery),
                 Kind::SlowWrites => !covered.contains(&Kind::WriteOutage),
@@ -176,6 +179,8 @@ impl<'a> Summary<'a> {
         if !further.is_empty() {
             rows(&mut out, "Impact", [Vec::from_iter(further.iter().map(|text| self.sentence(text))).join(" ")]);
         }
+        rows(&mut out, "Mirror", self.lags(result));
+        rows(&mut out, "Failover", self.failover(result));
         let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
         rows(&mut out, "Allowed", allowed);
         // The missed limits are above, with their figures.
@@ -279,7 +284,7 @@ impl<'a> Summary<'a> {
         if let (Some(loss), None) = (loss, failed) {
             let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
             let mut lead = Lead {
-                clause: self.loss_with_failover(result).unwrap_or_else(|| loss.text.clone()),
+                clause: loss.text.clone(),
                 covers: [of_violation, vec![loss.kind]].concat(),
                 symptom: Some(symptom),
             };
@@ -319,23 +324,6 @@ impl<'a> Summary<'a> {
             }
             None => Lead { clause: first.text.clone(), covers: vec![first.kind], symptom },
         }
-    }
-
-    /// Describes the records that a mirror's source lost, together with the failover that made up for some of them.
-    fn loss_with_failover(&self, result: &RunResult) -> Option<String> {
-        let (failover, scenario) = (result.failover?, &self.plan.scenario);
-        let mirror = &scenario.mirrors[failover.mirror];
-        if result.impact.losses.iter().any(|loss| loss.cluster != mirror.from) {
-            return None;
-        }
-        let [source, target] = [mirror.from, mirror.to].map(|id| scenario.name_of_cluster(id).unwrap_or_default());
-        let lost = many(result.impact.lost_records(), "acknowledged record");
-        let copies = match failover.unmirrored {
-            0 => "had all records at the failover (RPO 0".to_owned(),
-            records => format!("lacked {} at the failover (RPO {}", grouped(records), about(failover.rpo)),
-        };
-        let rto = failover.rto.map(|rto| format!(", RTO {}", about(rto))).unwrap_or_default();
-        Some(format!("cluster {source} lost {lost}; {target} {copies}{rto})"))
     }
 
     /// Returns the symptom that the headline states.
@@ -443,7 +431,7 @@ fn has(result: &RunResult, kind: Kind) -> bool {
 
 /// Returns whether the run shows that no record, offset or metadata was lost or skipped.
 fn has_no_loss(result: &RunResult) -> bool {
-    let losses = [Kind::SkippedRecords, Kind::LostMetadata, Kind::LostOffsets, Kind::BrokenTransactions];
+    let losses = [Kind::SkippedRecords, Kind::LostMetadata, Kind::LostOffsets, Kind::BrokenTransactions, LOST_COPIES];
     has(result, Kind::NoLoss) && !losses.into_iter().any(|kind| has(result, kind))
 }
 
@@ -512,6 +500,7 @@ fn consequence(invariant: Invariant) -> &'static str {
         _ if matches!(invariant, Invariant::Produce | Invariant::Consume | Invariant::GroupStable) => {
             "clients did not recover"
         }
+        _ if invariant == Invariant::LagBounded => "the mirror's lag exceeded its limit",
         Family::Clients => "a guarantee to clients was broken",
         Family::Idempotence => "the guarantee of idempotence was broken",
         Family::Replicas => "records were at risk",

@@ -1,0 +1,216 @@
+//! The records that applications skipped or read again at a failover or a failback.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::standby;
+use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
+use faultline_types::time::Instant;
+use serde::Serialize;
+
+use super::applications::Application;
+use super::{Arrival, Passed, RecordId, RecordLedger, resumption};
+use crate::impact::parts::TypedCause;
+use crate::impact::state::State;
+use crate::impact::{CauseId, Reader, Recorder, Skip, Symptom};
+use crate::verdict::losses::Losses;
+
+/// An application's change of cluster. Repeated moves to one cluster are added up.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Move {
+    /// The application, as the new cluster knows it.
+    pub reader: Reader,
+    /// The new cluster.
+    pub cluster: ClusterId,
+    /// Whether the application began in that cluster.
+    pub is_failback: bool,
+    /// Records that the new cluster has, and that the application passed without ever reading them.
+    pub skipped: u64,
+    /// Records that it read again there.
+    pub reread: u64,
+    /// Records of the cluster that it left that it never read, and that never reached the new one.
+    pub unmirrored: u64,
+    /// A sentence that names the settings that decided where it resumed.
+    pub settings: String,
+}
+
+impl Move {
+    /// Returns the moves of a run, failovers first.
+    pub fn all(recorder: &Recorder) -> Vec<Self> {
+        recorder.account().moves
+    }
+}
+
+/// The moves of a run, and what they add to the counts of the single clusters.
+#[derive(Debug, Default)]
+pub(in crate::impact) struct Account {
+    moves: Vec<Move>,
+    /// Records below a reader's first position in a cluster.
+    pub(in crate::impact) skips: Vec<Skip>,
+    pub(in crate::impact) causes: Vec<TypedCause>,
+    /// Records that were read again at a new offset.
+    pub(in crate::impact) reread: u64,
+    read: BTreeSet<(Application, RecordId)>,
+}
+
+/// The time that an application spent in a cluster after a move.
+struct Stay<'a> {
+    application: Application,
+    cluster: ClusterId,
+    /// The cluster in which the application began.
+    home: ClusterId,
+    since: Instant,
+    consumer: ProcessId,
+    state: &'a State,
+}
+
+impl RecordLedger {
+    /// Returns whether a consumer's application has read a record in any cluster.
+    pub(in crate::impact) fn has_read(
+        &self,
+        account: &Account,
+        consumer: ProcessId,
+        partition: TopicPartition,
+        value: ValueId,
+    ) -> bool {
+        let record = self.identify(self.cluster_of(consumer), partition.topic, value);
+        account.read.contains(&(self.applications.of(consumer), record))
+    }
+
+    /// Settles the moves of a finished run. `clusters` has the state and the logs of each cluster, by id.
+    pub(in crate::impact) fn account(&self, clusters: &[(&State, &Losses)]) -> Account {
+        let stays = self.stays(clusters);
+        if stays.is_empty() {
+            return Account::default();
+        }
+        let (read, repeated) = self.first_deliveries();
+        let mut account = Account { read, ..Account::default() };
+        let mut copies: BTreeMap<RecordId, Vec<&Arrival>> = BTreeMap::new();
+        for arrival in &self.arrivals {
+            copies.entry(arrival.record).or_default().push(arrival);
+        }
+
+        let mut counted = BTreeSet::new();
+        for stay in &stays {
+            let mut moved = self.describe(stay);
+            for delivery in &repeated {
+                let place = (self.applications.of(delivery.consumer), self.cluster_of(delivery.consumer));
+                if place == (stay.application, stay.cluster) && delivery.at >= stay.since {
+                    moved.reread += 1;
+                    account.reread += u64::from(!delivery.is_rewound);
+                }
+            }
+
+            let mut skips: BTreeMap<TopicPartition, Skip> = BTreeMap::new();
+            for (record, copies) in &copies {
+                let key = (stay.application, *record);
+                if account.read.contains(&key) || !self.is_due(stay, copies) || counted.contains(&key) {
+                    continue;
+                }
+                let passed = Vec::from_iter(copies.iter().filter_map(|copy| self.passing(stay, copy, clusters)));
+                if let Some(&(copy, offset, _)) = passed.iter().find(|(copy, ..)| copy.cluster == stay.cluster) {
+                    counted.insert(key);
+                    moved.skipped += 1;
+                    // Each cluster counts the jumps after a reader's first position by itself.
+                    if passed.iter().all(|(_, offset, range)| *offset < range.first) {
+                        skips.entry(copy.partition).or_insert_with(|| stay.skip(copy.partition, offset)).records += 1;
+                    }
+                } else if copies[0].at < stay.since && copies.iter().all(|copy| copy.cluster != stay.cluster) {
+                    moved.unmirrored += 1;
+                }
+            }
+
+            if !skips.is_empty() {
+                let cause =
+                    TypedCause::new(CauseId::OffsetReset, Symptom::SkippedRecords, stay.since, moved.settings.clone());
+                account.causes.push(TypedCause { cluster: stay.cluster, ..cause });
+            }
+            account.skips.extend(skips.into_values());
+            account.moves.push(moved);
+        }
+        account
+    }
+
+    fn cluster_of(&self, process: ProcessId) -> ClusterId {
+        self.parts[usize::from(process.0)].0
+    }
+
+    /// Returns the stays in standby clusters, followed by the returns from them.
+    fn stays<'a>(&self, clusters: &[(&'a State, &Losses)]) -> Vec<Stay<'a>> {
+        let mut stays: Vec<Stay<'a>> = Vec::new();
+        let mut seen = BTreeSet::new();
+        for &(consumer, since) in &self.starts {
+            let (application, cluster) = (self.applications.of(consumer), self.cluster_of(consumer));
+            let state = clusters[usize::from(cluster.0)].0;
+            let home = standby::home(&state.scenario, cluster);
+            let has_moved = if cluster == home {
+                since >= self.failback && stays.iter().any(|stay| stay.application == application)
+            } else {
+                self.applications.consumers(application).any(|other| self.cluster_of(other) == home)
+            };
+            if has_moved && seen.insert((application, cluster)) {
+                stays.push(Stay { application, cluster, home, since, consumer, state });
+            }
+        }
+        stays
+    }
+
+    fn describe(&self, stay: &Stay<'_>) -> Move {
+        let own = self
+            .passed
+            .iter()
+            .filter(|((application, cluster, _), _)| (*application, *cluster) == (stay.application, stay.cluster));
+        let resets = own.filter(|(_, passed)| !passed.was_committed && passed.since >= stay.since);
+        let topics = Vec::from_iter(resets.map(|((.., partition), _)| partition.topic));
+        Move {
+            reader: stay.reader(),
+            cluster: stay.cluster,
+            is_failback: stay.cluster == stay.home,
+            skipped: 0,
+            reread: 0,
+            unmirrored: 0,
+            settings: resumption::explain(stay.consumer, &topics, stay.state),
+        }
+    }
+
+    /// Returns whether a record was meant for an application: a producer wrote it after the application's first position,
+    /// or in a cluster to which both had moved.
+    fn is_due(&self, stay: &Stay<'_>, copies: &[&Arrival]) -> bool {
+        let Some(original) = copies.iter().find(|copy| !copy.is_copy) else { return false };
+        let Some(passed) = self.passed.get(&(stay.application, original.cluster, original.partition)) else {
+            return false;
+        };
+        original.cluster != stay.home
+            || original.offset.map_or(original.at >= passed.since, |offset| offset >= passed.first)
+    }
+
+    /// Returns a copy with its offset, if it is in its log and the application has moved past it.
+    fn passing<'a>(
+        &self,
+        stay: &Stay<'_>,
+        copy: &'a Arrival,
+        clusters: &[(&State, &Losses)],
+    ) -> Option<(&'a Arrival, u64, Passed)> {
+        let passed = *self.passed.get(&(stay.application, copy.cluster, copy.partition))?;
+        let offset = copy.offset.filter(|offset| *offset < passed.end)?;
+        let logs = clusters[usize::from(copy.cluster.0)].1;
+        if !logs.holds(copy.partition, offset, copy.record.1) || logs.is_removed(copy.partition, offset) {
+            return None;
+        }
+        Some((copy, offset, passed))
+    }
+}
+
+impl Stay<'_> {
+    fn reader(&self) -> Reader {
+        match self.state.deployment.process(self.consumer).map(|process| &process.kind) {
+            Some(ProcessKind::Consumer { group: Some(group), .. }) => Reader::Group(group.clone()),
+            _ => Reader::Consumer(self.consumer),
+        }
+    }
+
+    fn skip(&self, partition: TopicPartition, offset: u64) -> Skip {
+        let Self { cluster, since: at, .. } = *self;
+        Skip { cluster, reader: self.reader(), partition, at, offset, records: 0, cause: CauseId::OffsetReset }
+    }
+}

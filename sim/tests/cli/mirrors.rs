@@ -1,0 +1,74 @@
+//! Questions about MirrorMaker: its lag, its failed tasks, and what a failover costs.
+
+use super::questions::{sim, working_fix};
+use crate::common::{assert_contains, assert_refused, line_with, sim_line, test_dir};
+
+const FILES: &str = "--cluster @../incidents/mirror --kafka-version 3.9.1 --topics 1 --partitions 1 --rate 2";
+/// The target is out of reach for longer than the mirror's producer tries, but not for a worker's session.
+const FAILED_SENDS: &str = "--set mirror.producer.delivery.timeout.ms=6000 --set mirror.producer.request.timeout.ms=3000 \
+                            --set mirror.session.timeout.ms=60000 \
+                            --fault 'cut mirror-maker-west west1.example.net,west2.example.net,west3.example.net for 12s'";
+
+#[test]
+fn a_growing_lag_is_reported_with_the_time_left() {
+    let cut = format!("run {FILES} --fault 'cut east west for 20s'");
+    let report = sim(&format!("{cut} --max-mirror-lag 60s"), false, 0);
+    assert_contains(
+        line_with(&report, &["  Mirror "]),
+        &["(limit: 60 s)", "still growing", "reach the limit after another 40 s"],
+    );
+    assert_contains(&sim(&format!("{cut} --max-mirror-lag 10s"), false, 1), &["M-LAG-BOUNDED", "was cut off"]);
+}
+
+#[test]
+fn a_limit_on_the_lag_needs_a_mirror_of_acknowledged_records() {
+    let directory = test_dir();
+    assert_refused(&sim_line(directory.path(), "run three-zones --max-mirror-lag 30s"), "nothing is mirrored");
+    assert_refused(
+        &sim_line(directory.path(), "run mirror-wan-cut --set acks=0 --max-mirror-lag 30s"),
+        "acks=0 gets none",
+    );
+}
+
+#[test]
+fn a_failover_without_synced_offsets_skips_the_backlog() {
+    let fix = working_fix(&format!(
+        "run {FILES} --set mirror.sync.group.offsets.enabled=false --set consumer.auto.offset.reset=latest \
+         --fault 'stop east.consumer-east-1 forever' --fault 'fail-over west at 20s' --deny skipped-records"
+    ));
+    assert_contains(&fix, &["auto.offset.reset=earliest"]);
+}
+
+#[test]
+fn a_planned_failover_and_failback_lose_nothing() {
+    let report =
+        sim(&format!("run {FILES} --fault 'fail-over west' --fault 'fail-back east at 60s' --max-lost 0"), false, 0);
+    assert_contains(
+        &report,
+        &["In west, group ledger skipped 0 records", "Back in east, group ledger skipped 0 records"],
+    );
+}
+
+#[test]
+fn a_failed_task_stays_down_unless_it_is_restarted_or_tolerates_errors() {
+    let run = |flags: &str, status| sim(&format!("run {FILES} {FAILED_SENDS} {flags}"), false, status);
+    assert_contains(&run("", 1), &["NO RECOVERY", "does not restart a failed task"]);
+    assert_contains(&run("--set mirror.deployment.auto.restart=true", 0), &["and caught up", "autoRestart"]);
+    assert_contains(&run("--set mirror.errors.tolerance=all", 0), &["logs of west lack", "errors.tolerance=all"]);
+    assert_contains(&run("--set mirror.errors.tolerance=all --max-mirror-lag 1m", 1), &["dropped offset"]);
+}
+
+#[test]
+fn a_record_that_the_mirrors_producer_refuses_is_not_blamed_on_the_brokers() {
+    let flags = "--set mirror.producer.max.request.size=500 --max-mirror-lag 30s --duration 20s";
+    assert_contains(
+        &sim(&format!("run {FILES} {flags}"), false, 1),
+        &["max.request.size=500 in the mirror's producer"],
+    );
+}
+
+#[test]
+fn the_stop_of_a_worker_is_no_maintenance_check() {
+    let report = sim(&format!("run {FILES} --fault 'stop mirror-east-west-1 for 5s'"), false, 0);
+    line_with(&report, &["  Mirror ", "lagged by up to"]);
+}
