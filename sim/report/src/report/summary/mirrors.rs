@@ -99,7 +99,7 @@ impl Summary<'_> {
         let limits = [(mirror.lag.time, "the limit"), (retention, "the source's retention")];
         let reached = limits.into_iter().filter_map(|(limit, name)| Some((growth.time_to(limit?)?, name))).min();
         if let Some((time, name)) = reached {
-            text += &format!(" If that went on, it would reach {name} after another {}.", roughly(time));
+            text += &format!(" If that continued, it would reach {name} after another {}.", roughly(time));
         }
         Some(text)
     }
