@@ -250,7 +250,7 @@ pub enum Permit {
     LossyRestarts,
     /// The producer is not idempotent.
     NotIdempotent,
-    /// Consumer groups process at least once, possibly on two members at a time.
+    /// Consumer groups and Connect workers process at least once, possibly on two members at a time.
     AtLeastOnce,
     /// ZooKeeper acknowledges before an fsync.
     NoForceSync,
@@ -361,8 +361,8 @@ impl Permit {
                  tolerate"
             }
             Self::AtLeastOnce => {
-                "known hazard: a member cut off from its coordinator kept processing a reassigned partition for longer \
-                 than session.timeout.ms"
+                "known hazard: a member cut off from its coordinator kept processing a reassigned partition or task for \
+                 longer than session.timeout.ms"
             }
             Self::NotIdempotent => "enable.idempotence=false: retries may duplicate or reorder records (KIP-98)",
             Self::ForgetfulQuorum => {

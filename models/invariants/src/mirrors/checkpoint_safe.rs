@@ -27,6 +27,9 @@ pub(super) struct Checkpoint {
     pub(super) upstream: u64,
     pub(super) downstream: u64,
     pub(super) at: Instant,
+    /// The worker that wrote it, and the start of that worker's checkpoint task if it was observed.
+    pub(super) worker: ProcessId,
+    pub(super) task_started: Option<Instant>,
 }
 
 /// Checks a newly written checkpoint.
@@ -59,7 +62,11 @@ pub(super) fn on_checkpoint(
     check_log.record_checks(Invariant::CheckpointMonotonic, 1);
     let is_lost = copies.lost().is_some_and(|(at, end)| at >= before.at && end < before.downstream);
     if downstream < before.downstream && upstream >= before.upstream && !is_lost {
-        check_log.record_violation(Invariant::CheckpointMonotonic, None, seen.at, seen.process, || {
+        // A task reads other workers' checkpoints only at its start. Connect does not fence a worker that is cut off during
+        // a rebalance, so two tasks can run at once, each from its own last checkpoint.
+        let is_concurrent = new.worker != before.worker && new.task_started.is_some_and(|started| started < before.at);
+        let permit = if is_concurrent { Some(Permit::AtLeastOnce) } else { None };
+        check_log.record_violation(Invariant::CheckpointMonotonic, permit, seen.at, seen.process, || {
             let what = format!(
                 "the checkpoint of group {group} in {name} went back from {} to {downstream}",
                 before.downstream
@@ -115,7 +122,7 @@ pub(super) fn finish(
         return;
     }
     check_log.record_checks(Invariant::CheckpointSafe, 1);
-    let Checkpoint { upstream, downstream, at } = last;
+    let Checkpoint { upstream, downstream, at, .. } = last;
     if let Some((skipped, copy)) = copies.first_skipped(upstream, downstream) {
         check_log.record_violation(Invariant::CheckpointSafe, permit(copies, downstream), now, ProcessId(0), || {
             let what = format!(

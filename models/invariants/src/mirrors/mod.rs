@@ -115,6 +115,8 @@ pub struct MirrorChecker {
     in_flight: ChunkedMap<(ProcessId, TopicPartition), SourceOffsets>,
     /// The last checkpoint of each group in each partition.
     checkpoints: ChunkedMap<(Group, usize), Checkpoint>,
+    /// The last start of a checkpoint task on each worker.
+    checkpoint_tasks: ChunkedMap<ProcessId, Instant>,
     metrics: MirrorFigures,
     progress: Progress,
     positions: Positions,
@@ -166,6 +168,7 @@ impl MirrorChecker {
             copies: vec![MirroredPartition::default(); info.partitions.len()],
             in_flight: ChunkedMap::new(),
             checkpoints: ChunkedMap::new(),
+            checkpoint_tasks: ChunkedMap::new(),
             metrics: MirrorFigures::default(),
             progress: Progress::default(),
             positions: Positions::default(),
@@ -304,6 +307,9 @@ impl MirrorChecker {
                     }
                 }
             }
+            Observation::Assign { partitions } if partitions.iter().any(|read| read.topic.is_offset_syncs()) => {
+                self.checkpoint_tasks.insert(worker, seen.at);
+            }
             Observation::Send { partition, value, .. } if partition.topic.is_offset_syncs() => {
                 self.unread_syncs.sent(*value, seen.at);
             }
@@ -328,7 +334,8 @@ impl MirrorChecker {
             }
             Observation::MirrorCheckpoint { group, partition, upstream, downstream } => {
                 let Some(at) = number(&self.info.partitions, *partition) else { return };
-                let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at };
+                let task_started = self.checkpoint_tasks.get(&worker).copied();
+                let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at, worker, task_started };
                 let before = self.checkpoints.insert((group.clone(), at), new);
                 checkpoint_safe::on_checkpoint(
                     &self.copies[at],

@@ -290,6 +290,30 @@ fn a_checkpoint_skips_nothing_stays_in_the_log_and_rewinds_only_with_its_group()
 }
 
 #[test]
+fn a_checkpoint_may_go_back_only_if_its_task_started_before_the_other_workers_checkpoint() {
+    for is_concurrent in [true, false] {
+        let mut mirror = Mirror::new();
+        let from_other_worker = |mirror: &mut Mirror, what| {
+            let seen = mirror.seen(ProcessId(10), what);
+            mirror.checker.observe_worker(&seen);
+            mirror.pass(1);
+        };
+        let start = Observation::Assign { partitions: [TopicPartition { topic: Topic(60_005), partition: 0 }].into() };
+        mirror.acknowledged(0..3);
+        mirror.copies(0..3, &[0, 1, 2]);
+        from_other_worker(&mut mirror, start.clone());
+        mirror.checkpoint(3, 3);
+        if !is_concurrent {
+            from_other_worker(&mut mirror, start);
+        }
+
+        let group = Group("orders".into());
+        from_other_worker(&mut mirror, Observation::MirrorCheckpoint { group, partition: FROM, upstream: 3, downstream: 2 });
+        assert_eq!(mirror.finish(false).0.contains(&Invariant::CheckpointMonotonic), !is_concurrent);
+    }
+}
+
+#[test]
 fn a_group_that_stopped_within_a_burst_may_read_the_burst_again() {
     assert_eq!(violated_after_bursts(50, &[(98, 50)]), []);
     assert_eq!(violated_after_bursts(50, &[(100, 50)]), [Invariant::RereadBound], "the last record has a sync");

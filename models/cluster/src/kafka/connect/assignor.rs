@@ -23,6 +23,8 @@ pub(super) type Shares = ChunkedMap<MemberId, Jobs>;
 pub(super) struct Assignor {
     previous: Jobs,
     revoked: Jobs,
+    /// Members from which the last round revoked jobs to balance the load.
+    relieved: ChunkedSet<MemberId>,
     members: ChunkedSet<MemberId>,
     generation: Option<i32>,
     /// Members that were idle while lost jobs were withheld, in the order of their arrival.
@@ -71,6 +73,7 @@ impl Assignor {
 
         // Each share lists a member's older jobs first, since those are revoked first.
         self.revoked = duplicated(input.reported);
+        self.relieved.clear();
         let mut loads: Vec<Load> = Vec::new();
         for (member, share) in input.reported {
             loads.push(Load { member: *member, jobs: share.difference(&self.revoked).copied().collect() });
@@ -88,6 +91,12 @@ impl Assignor {
         self.members = shares.keys().copied().collect();
         self.generation = Some(input.generation);
         (shares, Some(self.delay).filter(|delay| *delay > Span::ZERO))
+    }
+
+    /// Returns whether the last round revoked jobs from `member` to balance the load. Those may be lost jobs that it was
+    /// given in the same round, and never ran.
+    pub(super) fn has_relieved(&self, member: MemberId) -> bool {
+        self.relieved.contains(&member)
     }
 
     /// Withholds the lost jobs, or gives them to the members that have waited for them (`handleLostAssignments`). Returns
@@ -148,6 +157,9 @@ impl Assignor {
             return;
         }
         for load in loads {
+            if load.jobs.iter().any(|job| surplus.contains(job)) {
+                self.relieved.insert(load.member);
+            }
             load.jobs.retain(|job| !surplus.contains(job));
         }
         self.revoked.extend(surplus);
@@ -297,6 +309,17 @@ mod tests {
             "nothing is revoked meanwhile"
         );
         assert_eq!(leader.ask(320, 4, &[(1, &[0, 2]), (3, &[])]), (shares(&[(1, &[0, 2]), (3, &[1, 3])]), None));
+    }
+
+    #[test]
+    fn lost_tasks_beyond_a_candidates_share_are_revoked_in_the_round_that_assigns_them() {
+        let mut leader = Leader::new();
+        leader.ask(0, 2, &[(1, &[])]);
+        leader.ask(20, 2, &[(2, &[])]);
+        assert_eq!(leader.ask(320, 2, &[(2, &[]), (3, &[])]), (shares(&[(2, &[1]), (3, &[])]), None));
+        assert!(leader.0.has_relieved(MemberId(2)), "only its rejoin gets task 0 assigned");
+        assert_eq!(leader.ask(321, 2, &[(2, &[1]), (3, &[])]), (shares(&[(2, &[1]), (3, &[0])]), None));
+        assert!(!leader.0.has_relieved(MemberId(2)));
     }
 
     #[test]

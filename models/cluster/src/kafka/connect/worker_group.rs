@@ -50,6 +50,8 @@ const LIMITS: ChannelLimits = ChannelLimits {
 /// arbitrary strategy as the protocol name.
 const TASKS: Topic = Topic(0);
 const PROTOCOL: Strategy = Strategy::Range;
+/// Marks an assignment that revokes only jobs which the member never ran. Kafka's assignment lists the revoked jobs.
+const REVOCATION: TopicPartition = TopicPartition { topic: Topic(1), partition: 0 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Stage {
@@ -469,19 +471,27 @@ impl WorkerGroup {
         let mut tasks = self.configured.iter().filter(|job| matches!(job, Job::SourceTask(_) | Job::CheckpointTask));
         self.has_unassigned_task = tasks.any(|task| shares.values().all(|share| !share.contains(task)));
         self.pending_rebalance_at = delay.map(|delay| now + delay);
-        shares.iter().map(|(member, tasks)| (*member, to_partitions(tasks))).collect()
+
+        let encode = |(member, jobs): (&MemberId, &Jobs)| {
+            let mut share = to_partitions(jobs).to_vec();
+            if self.assignor.has_relieved(*member) && reported.get(member).is_some_and(|ran| ran.is_subset(jobs)) {
+                share.push(REVOCATION);
+            }
+            (*member, share.into())
+        };
+        shares.iter().map(encode).collect()
     }
 
     fn on_synced(&mut self, ctx: &mut Ctx<'_>, answer: Result<Arc<[TopicPartition]>, ErrorCode>) {
-        let share = match answer {
-            Ok(share) => to_jobs(&share),
+        let (share, has_revocation) = match answer {
+            Ok(share) => (to_jobs(&share), share.contains(&REVOCATION)),
             Err(error) => {
                 self.stage = Stage::Unjoined;
                 return self.on_error(ctx, error);
             }
         };
         // A worker that had tasks revoked rejoins immediately, so that they can be reassigned.
-        let gave_up = !self.assigned.is_subset(&share);
+        let gave_up = has_revocation || !self.assigned.is_subset(&share);
         self.is_outdated = self.joined_version != self.config_version;
         self.stage = if gave_up || self.is_outdated { Stage::Unjoined } else { Stage::Stable };
         self.revoked_in = if gave_up { self.generation.unwrap_or(-1) } else { -1 };
@@ -513,5 +523,5 @@ fn to_partitions(jobs: &Jobs) -> Arc<[TopicPartition]> {
 }
 
 fn to_jobs(partitions: &[TopicPartition]) -> Jobs {
-    partitions.iter().map(|partition| Job::decode(partition.partition)).collect()
+    partitions.iter().filter(|partition| partition.topic == TASKS).map(|partition| Job::decode(partition.partition)).collect()
 }
