@@ -5,6 +5,7 @@
 //! a crate.
 
 pub mod guest;
+pub mod hosted;
 pub mod kafka;
 pub mod messages;
 pub mod node;

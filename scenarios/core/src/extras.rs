@@ -7,6 +7,7 @@
 //! |---|---|---|
 //! | A cluster's starting state | A hidden field of its first broker's configuration | [`start_state`] |
 //! | `strict_isr` | A hidden field of each broker's configuration | [`strict_isr`] |
+//! | The parts that run Kafka's own code | A hidden field of each broker's configuration | [`kafka_code`] |
 //! | Bounds on a verdict's figures | Checks of guests' metrics, in a form that no file can state | [`FigureBound::load`], [`FigureBound::store`] |
 //! | Annotations of a served session | Requests of client 65535 in its journal | [`Annotation`](faultline_types::journal::Annotation) |
 //! | Notes on a run on real hosts | Lines of the description; a history file has a field for them | `faultline_bridge::observe::notes` |
@@ -16,6 +17,7 @@
 
 use std::sync::Arc;
 
+use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::kafka::start::StartState;
 use faultline_types::time::Span;
 
@@ -47,6 +49,19 @@ pub fn strict_isr(kafka: &Kafka) -> bool {
 pub(crate) fn set_strict_isr(kafka: &mut Kafka, is_strict: bool) {
     for broker in &mut kafka.brokers {
         broker.config.strict_isr = is_strict;
+    }
+}
+
+/// Returns the parts of a cluster that run Kafka's own code, if any do.
+pub fn kafka_code(kafka: &Kafka) -> Option<&KafkaCode> {
+    kafka.brokers.iter().find_map(|broker| broker.config.code.0.as_deref())
+}
+
+/// Chooses Kafka's own code for parts of a cluster, or with `None` the models.
+pub fn set_kafka_code(kafka: &mut Kafka, code: Option<KafkaCode>) {
+    let code = code.map(Arc::new);
+    for broker in &mut kafka.brokers {
+        broker.config.code.0.clone_from(&code);
     }
 }
 

@@ -205,10 +205,10 @@ pub(crate) fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addre
         ProcessKind::ZooKeeper { sid } => Node::ZooKeeper(server(scenario, deployment, process.host, *sid)),
         ProcessKind::Controller { node } => {
             let spec = controller_spec(scenario, &scenario.cluster.kafka, deployment, *node);
-            Node::Controller(Box::new(Controller::new(spec)))
+            crate::hosted::host(Node::Controller(Box::new(Controller::new(spec))), scenario)
         }
         ProcessKind::Broker { broker } | ProcessKind::Replacement { broker } => {
-            Node::Broker(self::broker(scenario, deployment, *broker))
+            crate::hosted::host(Node::Broker(self::broker(scenario, deployment, *broker)), scenario)
         }
         ProcessKind::Admin => Node::Admin(admin(scenario, deployment, brokers)),
         ProcessKind::Producer { ordinal, of, config, topics, keyless, transactions } => {

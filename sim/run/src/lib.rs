@@ -8,6 +8,7 @@ mod facts;
 mod feeder;
 pub mod guard;
 pub mod guests;
+pub mod hosted;
 mod inject;
 mod lead_in;
 mod member;

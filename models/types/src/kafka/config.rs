@@ -207,6 +207,9 @@ options! {
         /// The scenario's key `strict_isr`, which only the invariants read.
         #[doc(hidden)]
         strict_isr: bool;
+        /// The parts of the whole cluster that run Kafka's own code.
+        #[doc(hidden)]
+        code: crate::fingerprint::Unhashed<Option<std::sync::Arc<super::hosted::KafkaCode>>>;
         /// The facts that a run derives from its scenario for every server.
         #[doc(hidden)]
         #[serde(skip)]

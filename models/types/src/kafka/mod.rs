@@ -10,6 +10,7 @@ pub mod connect;
 pub mod constraints;
 pub mod dynamic_config;
 pub mod group;
+pub mod hosted;
 pub mod inter_broker_protocol;
 pub mod kraft;
 pub mod metrics;

@@ -3,7 +3,8 @@
 
 use faultline_cluster::kafka::Timer as KafkaTimer;
 use faultline_cluster::kafka::kraft::KraftTimer;
-use faultline_cluster::kafka::kraft::raft::Raft;
+use faultline_cluster::kafka::kraft::server;
+use faultline_cluster::hosted::ControllerStatus;
 use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
@@ -44,7 +45,7 @@ impl Injector {
         let end = leader.and_then(|(leader, leader_incarnation)| {
             let is_there = sim.is_up(leader) && sim.incarnation(leader) == leader_incarnation;
             let lost = Some(VoterChangeEnd::LeaderGone);
-            if is_there { raft(sim, leader).and_then(Raft::voter_change_end) } else { lost }
+            if is_there { status(sim, leader)?.voter_change_end } else { lost }
         });
         let is_answered = end.is_some_and(|end| end != VoterChangeEnd::LeaderGone);
         if is_answered {
@@ -54,7 +55,7 @@ impl Injector {
         let fault = &self.faults[index].fault;
         let adds = matches!(fault, Fault::AddController { .. });
         let upgrades = matches!(fault, Fault::UpgradeKraftVersion);
-        let own = |sim: &Simulation<Node>| raft(sim, controller).map(Raft::replica);
+        let own = |sim: &Simulation<Node>| status(sim, controller).map(|status| status.replica);
         let change = |replica| if adds { VoterChange::Add(replica) } else { VoterChange::Remove(replica) };
         if sim.now() - since >= API_TIMEOUT {
             self.voter_requests.remove(&index);
@@ -70,7 +71,7 @@ impl Injector {
             let leader = newest_leader(deployment, sim);
             // To remove a voter, use the directory id that the quorum has on record.
             let listed = |replica: Replica| {
-                let voters = leader.and_then(|leader| raft(sim, leader)).map(Raft::voters);
+                let voters = leader.and_then(|leader| status(sim, leader)).map(|status| status.voters);
                 voters.filter(|_| !adds).and_then(|voters| voters.of(replica.node)).unwrap_or(replica)
             };
             let change = || own(sim).map(listed).map(change).map(KraftTimer::ChangeVoters);
@@ -88,8 +89,8 @@ impl Injector {
     }
 }
 
-fn raft(sim: &Simulation<Node>, controller: ProcessId) -> Option<&Raft> {
-    if let Node::Controller(controller) = sim.process(controller) { Some(controller.raft()) } else { None }
+fn status(sim: &Simulation<Node>, controller: ProcessId) -> Option<ControllerStatus> {
+    if let Node::Controller(controller) = sim.process(controller) { Some(server::status(controller)) } else { None }
 }
 
 /// Returns the running controller that acts as leader in the highest epoch.
@@ -97,6 +98,6 @@ fn newest_leader(deployment: &Deployment, sim: &Simulation<Node>) -> Option<Proc
     let running = deployment.controllers().map(|(_, process)| process);
     let running = running.filter(|process| sim.is_up(*process) && !sim.is_paused(*process));
     let leading = running
-        .filter_map(|process| Some((raft(sim, process).filter(|raft| raft.leads())?.leadership().epoch, process)));
+        .filter_map(|process| Some((status(sim, process)?.leader_epoch?, process)));
     leading.max().map(|(_, process)| process)
 }

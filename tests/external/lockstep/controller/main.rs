@@ -148,7 +148,7 @@ impl Line {
                 if step.effects.iter().any(|effect| matches!(effect, Effect::Close(closed) if closed == conn)) {
                     return;
                 }
-                self.input = messages::request(request, controller.metadata());
+                self.input = faultline_hosted::wire::requests::request(request, controller.metadata());
                 self.request = self.input.as_ref().map(|_| request_id(*conn, correlation));
             }
             Input::Timer { timer, .. } => self.input = kraft_timer(timer).and_then(messages::task),

@@ -4,29 +4,19 @@ use std::collections::BTreeMap;
 
 use faultline_cluster::kafka::kraft::image::{Image, PartitionImage};
 use faultline_cluster::kafka::kraft::server::{Controller, ControllerSpec, spec_of, stale_elrs};
+use faultline_hosted::wire::requests::{name, settings};
 use faultline_types::id::{BrokerId, TopicPartition};
 use serde_json::{Value, json};
 
 /// Returns what a controller starts its term with, apart from brokers and partitions.
 pub(crate) fn activation(controller: &Controller) -> Value {
-    let (spec, image) = (spec_of(controller), controller.metadata());
-    let (config, quorum, rules) = (&spec.config, &spec.raft.config, spec.raft.rules);
-    let balance_s =
-        if config.auto_leader_rebalance_enable { config.leader_imbalance_check_interval_seconds } else { 0 };
-    json!({
-        "release": rules.supported_version.to_string(),
-        "eligible_replicas": rules.eligible_replicas,
-        "min_isr": config.min_insync_replicas,
-        "unclean_elections": config.unclean_leader_election_enable,
-        "partitions": config.num_partitions,
-        "replication_factor": config.default_replication_factor,
-        "balance_ms": u64::from(balance_s) * 1_000,
-        "session_ms": quorum.session_timeout_ms,
-        "idle_ms": quorum.max_idle_interval_ms,
-        "stale_elrs": Vec::from_iter(stale_elrs(controller).iter().map(|(broker, id)| (broker.0, id.map(name)))),
-        "configs": image.configs(),
-        "next_producer_id": image.next_producer_id(),
-    })
+    let image = controller.metadata();
+    let stale = stale_elrs(controller).iter().map(|(broker, id)| (broker.0, id.map(name)));
+    let mut state = settings(spec_of(controller));
+    state["stale_elrs"] = json!(Vec::from_iter(stale));
+    state["configs"] = json!(image.configs());
+    state["next_producer_id"] = json!(image.next_producer_id());
+    state
 }
 
 /// Returns the brokers and partitions that differ, if any do. A removed one is `null`.
@@ -57,11 +47,6 @@ pub(crate) fn changes(old: &Image, new: &Image, spec: &ControllerSpec) -> Option
         return None;
     }
     Some(json!({"brokers": brokers, "partitions": partitions}))
-}
-
-/// Returns a partition's name in Kafka, where a topic is named after its number.
-pub(crate) fn name(id: TopicPartition) -> String {
-    format!("{}-{}", id.topic.0, id.partition)
 }
 
 fn partition_state(image: &Image, id: TopicPartition, partition: &PartitionImage) -> Value {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_cluster::kafka::replica::inspect::ReplicaState;
+use faultline_hosted::wire::metadata::Properties;
 use faultline_types::id::{BrokerId, ProducerId, TopicPartition};
 use faultline_types::kafka::cleanup::messages::{DeleteRecords, as_produce};
 use faultline_types::kafka::protocol::{
@@ -12,9 +13,6 @@ use faultline_types::kafka::protocol::{
 };
 use serde::Serialize;
 use serde_json::{Value, json};
-
-/// Configuration properties by name.
-pub(crate) type Properties = BTreeMap<&'static str, String>;
 
 /// One input of a broker: what it caused, in order, and the replicas that it changed.
 #[derive(Serialize)]

@@ -5,6 +5,7 @@ use faultline_cluster::kafka::broker::{self, Broker};
 use faultline_cluster::kafka::replica::inspect::{self, ReplicaState};
 use faultline_cluster::kafka::replica::{ReplicaManager, ReplicaTimer};
 use faultline_cluster::messages::{Message, Timer};
+use faultline_hosted::wire::metadata;
 use faultline_types::id::{ConnId, DiskToken};
 use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::cleanup::messages::as_produce;
@@ -16,7 +17,6 @@ use faultline_types::process::{Effect, Input};
 use lockstep::{Lines, Step};
 
 use crate::events::{Event, Line, Replica, RequestBody, ResponseBody};
-use crate::metadata;
 use crate::queues::Queues;
 
 /// The state that the recorder keeps about a running broker.
@@ -102,7 +102,7 @@ impl Incarnation {
 
         let (known_offset, known) = self.published.get_or_insert_default();
         if std::mem::replace(known_offset, offset) != offset
-            && let Some(change) = metadata::change(known, image, config)
+            && let Some(change) = metadata::change(known, image, config, |_| true)
         {
             events.push(Event::Metadata(change));
             known.clone_from(image);

@@ -2,7 +2,6 @@
 
 mod events;
 mod incarnation;
-mod metadata;
 mod queues;
 
 use std::collections::BTreeMap;

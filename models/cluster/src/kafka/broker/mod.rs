@@ -7,6 +7,7 @@
 mod connections;
 mod controller_requests;
 mod handlers;
+mod hosted;
 mod leader_hints;
 mod metrics;
 pub(crate) mod mode;
@@ -37,6 +38,7 @@ use faultline_types::socket::SocketBuffers;
 use faultline_types::time::Span;
 
 use self::handlers::Handlers;
+pub use self::hosted::host_replicas;
 use self::mode::{Closing, Mode, ModeEvent};
 use self::parts::{Parts, Phase};
 use self::producer_ids::ProducerIdManager;
@@ -54,6 +56,7 @@ use super::replica::ReplicaManager;
 use super::timer_phase::TimerPhase;
 use super::transaction::{LinkInput, Transactions, TxnTimer};
 use super::{Addresses, Racks, Timer as KafkaTimer};
+use crate::hosted::BrokerEvent;
 use crate::kafka::controller::ControllerTimer;
 use crate::messages::{Ctx, In, Message, Timer};
 
@@ -497,6 +500,7 @@ impl Broker {
             Closing::Waiting => false,
             Closing::Progressed => true,
             Closing::Done => {
+                parts.notify_hosted(ctx, BrokerEvent::Flushed);
                 ctx.exit(reason);
                 false
             }
@@ -531,7 +535,14 @@ impl Process for Broker {
     type Timer = Timer;
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
-        self.dispatch(input, ctx);
+        match &mut self.parts.hosted.0 {
+            None => self.dispatch(input, ctx),
+            Some(hosted) => {
+                if let Some(input) = hosted.intercept(input, ctx) {
+                    self.dispatch(input, ctx);
+                }
+            }
+        }
         loop {
             let mut more = self.poll_event(ctx);
             if self.parts.replicas.handle_log_dir_failures(ctx) && self.parts.phase.is_running() {
@@ -547,6 +558,7 @@ impl Process for Broker {
                 self.with_transactions(ctx, Transactions::advance);
                 more |= self.parts.replicas.has_coordinator_events();
             }
+            more |= self.parts.hosted.0.is_some() && self.act_for_hosted(ctx);
             more |= self.serve_waiting(ctx);
             more |= self.advance_shutdown(ctx);
             if !more {
@@ -571,8 +583,13 @@ impl Process for Broker {
             self.parts.meta = old.meta;
         }
         self.parts.replicas = old.replicas;
-        let lost = self.mode.inherit(mode, &self.parts.spec, loss, random);
-        self.parts.replicas.crash(loss, random) || lost
+        let mut lost = self.mode.inherit(mode, &self.parts.spec, loss, random);
+        lost |= self.parts.replicas.crash(loss, random);
+        if let Some(mut hosted) = old.hosted.0 {
+            lost |= hosted.code.crash(loss, random);
+            host_replicas(self, hosted.code);
+        }
+        lost
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {

@@ -10,6 +10,8 @@ use faultline_types::process::TERMINATED;
 
 use super::BrokerSpec;
 use super::connections::Connections;
+use super::hosted::Hosted;
+use crate::hosted::{BrokerEvent, Slot};
 use crate::kafka::channel::Channel;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{
@@ -80,6 +82,8 @@ pub(crate) struct Parts {
     pub(crate) spec: BrokerSpec,
     pub(crate) phase: Phase,
     pub(crate) replicas: ReplicaManager,
+    /// Kafka's own replicas. With them, `replicas` has only the coordinators' topics.
+    pub(crate) hosted: Slot<Box<Hosted>>,
     pub(crate) cache: MetadataCache,
     pub(crate) timer_phase: TimerPhase,
     pub(super) connections: Connections,
@@ -95,6 +99,7 @@ impl Parts {
         Self {
             phase: Phase::Down,
             replicas: ReplicaManager::new(spec.id(), config, defects, release, addresses, racks),
+            hosted: Slot(None),
             cache: MetadataCache::default(),
             timer_phase: TimerPhase::FromStart,
             connections: Connections::default(),
@@ -162,6 +167,7 @@ impl Parts {
         if let Some(mut channel) = asked {
             channel.shut(ctx);
         }
+        self.notify_hosted(ctx, BrokerEvent::Stopping);
         self.replicas.close_logs(ctx);
     }
 

@@ -27,6 +27,9 @@ impl Broker {
 
     /// Handles one request. If it needs no response, returns the next request of its connection.
     fn handle(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: Request) -> Option<(Origin, Request)> {
+        if self.parts.hosted.0.as_mut().is_some_and(|hosted| hosted.code.serve(origin, &request, ctx)) {
+            return None;
+        }
         match request {
             Request::Produce(produce) => return self.produce(ctx, origin, produce, Vec::new()),
             Request::KeyedProduce(keyed) => return self.produce(ctx, origin, keyed.request, keyed.keys),

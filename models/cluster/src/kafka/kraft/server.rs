@@ -15,6 +15,7 @@ use faultline_types::random::Random;
 use super::controller::QuorumController;
 use super::migration::{Driver, DriverSpec, Io};
 use super::raft::{Raft, RaftSpec};
+use crate::hosted::{ControllerStatus, HostedController, Slot};
 use crate::kafka::channel::{ChannelId, ConnInput};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{Body, Frame, Origin, Request, Response};
@@ -47,6 +48,29 @@ pub struct Controller {
     /// Whether those properties have changed since the last start.
     has_new_mode: bool,
     driver: Option<Box<Driver>>,
+    /// Kafka's own code, which gets all inputs in place of the models above.
+    hosted: Slot<Box<dyn HostedController>>,
+}
+
+/// Replaces the models of a controller that has never run.
+pub fn host(controller: &mut Controller, code: Box<dyn HostedController>) {
+    controller.hosted = Slot(Some(code));
+}
+
+/// Returns the state of a controller that operators see.
+pub fn status(controller: &Controller) -> ControllerStatus {
+    if let Some(code) = &controller.hosted.0 {
+        return code.status().clone();
+    }
+    let raft = &controller.raft;
+    ControllerStatus {
+        replica: raft.replica(),
+        voters: raft.voters().clone(),
+        leader_epoch: raft.leads().then(|| raft.leadership().epoch),
+        is_active: controller.is_active_controller(),
+        has_caught_up: controller.has_caught_up(),
+        voter_change_end: raft.voter_change_end(),
+    }
 }
 
 /// Sets `zookeeper.metadata.migration.enable` and `zookeeper.connect` for a controller's next start, or removes them.
@@ -83,6 +107,7 @@ impl Controller {
             migration: None,
             has_new_mode: false,
             driver: None,
+            hosted: Slot(None),
         }
     }
 
@@ -98,12 +123,18 @@ impl Controller {
 
     /// Returns whether it considers itself the active controller: the live value of its ActiveControllerCount gauge.
     pub fn is_active_controller(&self) -> bool {
-        self.controller.is_in_charge()
+        match &self.hosted.0 {
+            Some(code) => code.status().is_active,
+            None => self.controller.is_in_charge(),
+        }
     }
 
     /// Returns whether it knows a quorum leader and has learned the high watermark from it.
     pub fn has_caught_up(&self) -> bool {
-        self.raft.leadership().leader.is_some() && self.raft.high_watermark() > 0
+        match &self.hosted.0 {
+            Some(code) => code.status().has_caught_up,
+            None => self.raft.leadership().leader.is_some() && self.raft.high_watermark() > 0,
+        }
     }
 
     /// Returns its quorum node.
@@ -124,12 +155,6 @@ impl Controller {
         let Some(input) = input else { return };
         match input {
             Input::Start => {
-                if let Some((spec, version)) = self.installed.take() {
-                    ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&spec.config) });
-                    self.raft.install(spec.raft.clone());
-                    self.spec = spec;
-                    self.crash(Loss::Memory, ctx.random);
-                }
                 ctx.listen(CONTROLLER_PORT);
                 self.start_driver(ctx);
                 self.raft.start(ctx);
@@ -231,6 +256,18 @@ impl Process for Controller {
     type Timer = Timer;
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+        if matches!(input, Input::Start)
+            && let Some((spec, version)) = self.installed.take()
+        {
+            ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&spec.config) });
+            self.raft.install(spec.raft.clone());
+            self.spec = spec;
+            self.crash(Loss::Memory, ctx.random);
+        }
+        if let Some(code) = &mut self.hosted.0 {
+            return code.on_input(&self.spec, input, ctx);
+        }
+
         self.dispatch(input, ctx);
         self.drain_events(ctx);
         if self.raft.has_stopped(ctx.now) {
@@ -241,6 +278,9 @@ impl Process for Controller {
     }
 
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
+        if let Some(code) = &mut self.hosted.0 {
+            return code.crash(loss, random);
+        }
         let old = std::mem::replace(&mut self.controller, new_controller(&self.spec));
         self.controller.quorum_supports = old.quorum_supports;
         self.driver = None;

@@ -2,6 +2,7 @@
 
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
+use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::TopicPartition;
 
 use super::ReplicaManager;
@@ -18,6 +19,8 @@ pub(super) struct ReplicaMetrics {
     lags: ChunkedMap<TopicPartition, u64>,
     /// `AbstractFetcherManager.failedPartitions`.
     failed: ChunkedSet<TopicPartition>,
+    /// The gauges of the broker's hosted replicas.
+    hosted: Unhashed<Vec<(Metric, u64)>>,
 }
 
 impl ReplicaMetrics {
@@ -43,6 +46,19 @@ impl ReplicaMetrics {
 }
 
 impl ReplicaManager {
+    /// Sets the hosted replicas' share of a gauge.
+    pub(crate) fn set_hosted_gauge(&mut self, metric: Metric, value: u64) {
+        let metrics = &mut self.shared.metrics;
+        metrics.hosted.0.retain(|(known, _)| *known != metric);
+        metrics.hosted.0.push((metric, value));
+        metrics.changed = true;
+    }
+
+    /// Counts an event of the hosted replicas in a meter.
+    pub(crate) fn mark(&mut self, ctx: &mut Ctx<'_>, metric: Metric) {
+        self.shared.metrics.metrics.mark(ctx, metric);
+    }
+
     /// Reports the metrics that have changed. Call it after every input.
     pub fn report_metrics(&mut self, ctx: &mut Ctx<'_>) {
         if !std::mem::take(&mut self.shared.metrics.changed) {
@@ -59,7 +75,7 @@ impl ReplicaManager {
             under_min += u64::from(in_sync < effective_min_isr);
             at_min += u64::from(in_sync == effective_min_isr);
         }
-        let ReplicaMetrics { metrics, lags, failed, .. } = &mut self.shared.metrics;
+        let ReplicaMetrics { metrics, lags, failed, hosted, .. } = &mut self.shared.metrics;
         // A replica without an assigned role is not in `allPartitions`.
         let known = self.partitions.values().filter(|partition| partition.leader_epoch >= 0).count() as u64;
         for (metric, value) in [
@@ -72,7 +88,8 @@ impl ReplicaManager {
             (Metric::MaxLag, lags.values().copied().max().unwrap_or(0)),
             (Metric::FailedPartitionsCount, failed.len() as u64),
         ] {
-            metrics.set(ctx, metric, value);
+            let share = hosted.0.iter().find(|(known, _)| *known == metric).map_or(0, |(_, share)| *share);
+            metrics.set(ctx, metric, if metric == Metric::MaxLag { value.max(share) } else { value + share });
         }
     }
 }

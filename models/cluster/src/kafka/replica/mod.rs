@@ -236,6 +236,11 @@ impl ReplicaManager {
         (self.shared.log_configs.file, self.shared.defects, self.shared.release) = (config, defects, release);
     }
 
+    /// Replaces the known bugs of a manager that has not started.
+    pub(crate) fn set_defects(&mut self, defects: Defects) {
+        self.shared.defects = defects;
+    }
+
     /// Returns the highest controller epoch seen.
     pub fn controller_epoch(&self) -> i32 {
         self.controller_epoch

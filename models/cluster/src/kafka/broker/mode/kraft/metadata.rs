@@ -9,11 +9,13 @@ use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::tools::{ReplicaDetails, ToolResponse};
 
+use crate::hosted::BrokerEvent;
 use crate::kafka::broker::mode::Parts;
 use crate::kafka::kraft::image::{Image, PartitionImage};
 use crate::kafka::kraft::records::{Batch, Record};
 use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::protocol::{LeaderAndIsrRequest, PartitionLeadership, UpdateMetadataRequest};
+use crate::kafka::timer_phase::TimerPhase;
 use crate::messages::Ctx;
 
 /// The metadata image and the changes that are not yet published.
@@ -164,7 +166,7 @@ impl Metadata {
         let strays = self.take_strays(parts);
         let is_own =
             |it: &&PartitionLeadership| it.replicas.contains(&controller) && !self.hidden.contains(&it.partition);
-        let own: Vec<_> = partitions.iter().filter(is_own).cloned().collect();
+        let mut own: Vec<_> = partitions.iter().filter(is_own).cloned().collect();
         let live: Vec<_> = self.image.brokers().filter(|(_, known)| !known.fenced).map(|(id, _)| id).collect();
         // Metadata responses may name any live broker as the controller, because every broker forwards controller
         // requests (`getRandomAliveBrokerId`).
@@ -190,6 +192,12 @@ impl Metadata {
             parts.apply_configs(ctx, self.image.configs());
         }
         self.has_published = true;
+        if let Some(hosted) = &mut parts.hosted.0 {
+            own.retain(|replica| replica.partition.topic.is_internal());
+            let has_random_timers = matches!(parts.timer_phase, TimerPhase::Random);
+            let event = BrokerEvent::Metadata { spec: &parts.spec, broker_epoch, has_random_timers, image: &self.image };
+            hosted.code.on_event(event, ctx);
+        }
         if !own.is_empty() {
             parts.replicas.follow_metadata(ctx, &parts.cache, &own);
             let roles =

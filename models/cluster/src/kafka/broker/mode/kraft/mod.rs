@@ -18,6 +18,7 @@ use self::metadata::{Epochs, Metadata};
 use super::lifecycle::Milestone;
 use super::quorum_client::QuorumClient;
 use super::{Closing, Coordination, ModeEvent, NewTopic, Parts};
+use crate::hosted::BrokerEvent;
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::broker::BrokerSpec;
 use crate::kafka::broker::parts::Phase;
@@ -129,6 +130,7 @@ impl Coordination for KraftMode {
 
     fn leave(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         parts.replicas.begin_controlled_shutdown();
+        parts.notify_hosted(ctx, BrokerEvent::Leaving);
         self.quorum.leave(ctx);
     }
 

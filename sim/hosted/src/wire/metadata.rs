@@ -9,7 +9,8 @@ use faultline_types::kafka::kraft::image::Image;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::events::Properties;
+/// Configuration properties by name.
+pub type Properties = BTreeMap<&'static str, String>;
 
 /// Beginnings of the properties that replication reads.
 const RELEVANT: [&str; 6] = ["log.", "replica.", "min.insync.", "message.", "num.replica.", "producer.id."];
@@ -26,16 +27,16 @@ struct Registration {
 }
 
 /// Returns the properties of a configuration that concern replication.
-pub(crate) fn properties(config: &BrokerConfig) -> Properties {
+pub fn properties(config: &BrokerConfig) -> Properties {
     let mut all = Properties::from_iter(config.values());
     all.retain(|name, value| !value.is_empty() && RELEVANT.iter().any(|prefix| name.starts_with(prefix)));
     all
 }
 
-/// Returns all brokers and topics and the changed partitions, or `None` if replicas would notice no change.
-pub(crate) fn change(old: &Image, new: &Image, config: &BrokerConfig) -> Option<Value> {
+/// Returns all brokers, the `wanted` topics and their changed partitions, or `None` if replicas would notice no change.
+pub fn change(old: &Image, new: &Image, config: &BrokerConfig, wanted: fn(Topic) -> bool) -> Option<Value> {
     let mut partitions = Vec::new();
-    for (id, partition) in new.partitions() {
+    for (id, partition) in new.partitions().filter(|(id, _)| wanted(id.topic)) {
         let is_same_topic = old.topic_id(id.topic) == new.topic_id(id.topic);
         if !is_same_topic || old.partition(id).is_none_or(|known| known.state != partition.state) {
             partitions.push(json!({"partition": id, "replicas": partition.replicas, "state": partition.state}));
@@ -51,7 +52,7 @@ pub(crate) fn change(old: &Image, new: &Image, config: &BrokerConfig) -> Option<
         let config = has_new_configs.then(|| topic_properties(new, topic, config));
         json!({"topic": topic, "id": id, "config": config})
     };
-    let topics: Vec<_> = topics(new).into_iter().map(describe).collect();
+    let topics: Vec<_> = topics(new).into_iter().filter(|(topic, _)| wanted(*topic)).map(describe).collect();
     Some(json!({"brokers": brokers(new), "topics": topics, "partitions": partitions}))
 }
 

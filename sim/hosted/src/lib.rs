@@ -1,0 +1,61 @@
+//! Runs Kafka's own controller and replication inside a simulation (`--kafka-jars`).
+//!
+//! Each hosted server is a *machine* in a JVM: a state machine like a model, which gets one input at a time with its
+//! host's clocks, and answers with effects. The harness in `java` turns Kafka's classes into such machines.
+
+mod controller;
+mod harness;
+mod jars;
+mod jvm;
+mod machine;
+mod replicas;
+mod scratch;
+pub mod wire;
+
+use std::sync::Arc;
+
+use anyhow::{Result, ensure};
+use faultline_cluster::hosted::{HostedController, HostedReplicas};
+use faultline_run::hosted::Launcher;
+use faultline_types::id::BrokerId;
+
+pub use self::jars::{Jars, RELEASE};
+use self::jvm::Pool;
+pub use self::machine::with_kafka_log;
+
+/// The JVMs of this process. Dropping it ends them, and removes their files.
+#[derive(Debug)]
+pub struct Hosting(Arc<Pool>);
+
+/// Lets the runs of this process use the classes of `jars`, in up to `jobs` JVMs. It compiles the harness unless the
+/// user's cache has it.
+///
+/// A run cannot continue without its JVM, and has no verdict then. So if a JVM dies or hangs, or the harness fails, all
+/// JVMs are ended and `abort` gets the reason.
+///
+/// # Errors
+/// There is no suitable JDK, the harness does not compile against the jars, or this process already hosts Kafka.
+pub fn install(jars: &Jars, jobs: usize, abort: fn(&anyhow::Error) -> !) -> Result<Hosting> {
+    let pool = Arc::new(Pool::new(harness::prepare(jars)?, jobs, abort));
+    let is_first = faultline_run::hosted::install(Box::new(Machines(Arc::clone(&pool))));
+    ensure!(is_first, "one process can run only one set of Kafka's jars");
+    Ok(Hosting(pool))
+}
+
+impl Drop for Hosting {
+    fn drop(&mut self) {
+        self.0.shut_down();
+    }
+}
+
+struct Machines(Arc<Pool>);
+
+impl Launcher for Machines {
+    fn controller(&self, id: BrokerId) -> Box<dyn HostedController> {
+        Box::new(controller::Controller::new(id, Arc::clone(&self.0)))
+    }
+
+    fn replicas(&self) -> Box<dyn HostedReplicas> {
+        Box::new(replicas::Replicas::new(Arc::clone(&self.0)))
+    }
+}
