@@ -8,12 +8,14 @@
 //! resolves.
 //!
 //! MirrorMaker 2 gives no guarantee if the target loses records: it rewrites a checkpoint only if the new one is
-//! further ahead (`MirrorCheckpointTask.checkpointIsMoreRecent`) or the group has rewound.
+//! further ahead (`MirrorCheckpointTask.checkpointIsMoreRecent`) or the group has rewound. If the target loses the
+//! checkpoint itself, a restarted task translates the offset anew, from a store that has since become sparser.
 
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
+use super::checkpoint_tasks::{Missed, Record};
 use super::copies::MirroredPartition;
 use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::format;
@@ -27,17 +29,17 @@ pub(super) struct Checkpoint {
     pub(super) upstream: u64,
     pub(super) downstream: u64,
     pub(super) at: Instant,
-    /// The worker that wrote it, and the start of that worker's checkpoint task if it was observed.
+    /// The worker that wrote it.
     pub(super) worker: ProcessId,
-    pub(super) task_started: Option<Instant>,
+    pub(super) record: Option<Record>,
 }
 
-/// Checks a newly written checkpoint.
+/// Checks a newly written checkpoint. `before` is the previous one, with the reason if the writer cannot know it.
 pub(super) fn on_checkpoint(
     copies: &MirroredPartition,
     group: &Group,
     name: TopicPartition,
-    before: Option<Checkpoint>,
+    before: Option<(Checkpoint, Option<Missed>)>,
     new: Checkpoint,
     seen: &Observed,
     check_log: &mut CheckLog,
@@ -58,14 +60,16 @@ pub(super) fn on_checkpoint(
             },
         );
     }
-    let Some(before) = before else { return };
+
+    let Some((before, missed)) = before else { return };
+    let permit = match missed {
+        Some(Missed::Unacknowledged) => return,
+        Some(Missed::Hazard(permit)) => Some(permit),
+        None => None,
+    };
     check_log.record_checks(Invariant::CheckpointMonotonic, 1);
     let is_lost = copies.lost().is_some_and(|(at, end)| at >= before.at && end < before.downstream);
     if downstream < before.downstream && upstream >= before.upstream && !is_lost {
-        // A task reads other workers' checkpoints only at its start. Connect does not fence a worker that is cut off during
-        // a rebalance, so two tasks can run at once, each from its own last checkpoint.
-        let is_concurrent = new.worker != before.worker && new.task_started.is_some_and(|started| started < before.at);
-        let permit = if is_concurrent { Some(Permit::AtLeastOnce) } else { None };
         check_log.record_violation(Invariant::CheckpointMonotonic, permit, seen.at, seen.process, || {
             let what = format!(
                 "the checkpoint of group {group} in {name} went back from {} to {downstream}",

@@ -5,6 +5,7 @@
 
 pub(super) mod caught_up;
 pub(super) mod checkpoint_safe;
+mod checkpoint_tasks;
 mod copies;
 pub(super) mod duplicate_bound;
 pub(super) mod lag_bounded;
@@ -24,8 +25,9 @@ use faultline_types::observation::{Observation, Observed, ReplicaRole};
 use faultline_types::time::{Instant, Span};
 
 use self::checkpoint_safe::Checkpoint;
+use self::checkpoint_tasks::CheckpointTasks;
 use self::copies::MirroredPartition;
-use self::reread_bound::{GroupPartition, Positions, UnreadSyncs};
+use self::reread_bound::{Flow, GroupPartition, Positions, UnreadSyncs};
 use super::check_log::{CheckLog, Invariant, InvariantReport, Outcome, Permit};
 use super::format;
 use super::visibility::Visibility;
@@ -115,8 +117,7 @@ pub struct MirrorChecker {
     in_flight: ChunkedMap<(ProcessId, TopicPartition), SourceOffsets>,
     /// The last checkpoint of each group in each partition.
     checkpoints: ChunkedMap<(Group, usize), Checkpoint>,
-    /// The last start of a checkpoint task on each worker.
-    checkpoint_tasks: ChunkedMap<ProcessId, Instant>,
+    checkpoint_tasks: CheckpointTasks,
     metrics: MirrorFigures,
     progress: Progress,
     positions: Positions,
@@ -168,7 +169,7 @@ impl MirrorChecker {
             copies: vec![MirroredPartition::default(); info.partitions.len()],
             in_flight: ChunkedMap::new(),
             checkpoints: ChunkedMap::new(),
-            checkpoint_tasks: ChunkedMap::new(),
+            checkpoint_tasks: CheckpointTasks::default(),
             metrics: MirrorFigures::default(),
             progress: Progress::default(),
             positions: Positions::default(),
@@ -279,6 +280,7 @@ impl MirrorChecker {
     /// Handles an observation from one of the flow's workers.
     pub fn observe_worker(&mut self, seen: &Observed) {
         let worker = seen.process;
+        self.checkpoint_tasks.observe(seen);
         match &seen.what {
             Observation::MirrorTasks { tasks, held_back, .. } => {
                 self.progress.tasks = Some(*tasks);
@@ -288,6 +290,9 @@ impl MirrorChecker {
                 if let Some(at) = number(&self.info.partitions, *partition) {
                     self.copies[at].begins(worker, stored.map_or(0, |last| last + 1));
                     self.in_flight.remove(&(worker, self.info.copies[at]));
+                    if let Some(stored) = stored {
+                        self.checkpoint_tasks.source_task_resumes(at, *stored);
+                    }
                 }
             }
             Observation::FirstPosition { partition, offset } => {
@@ -308,13 +313,18 @@ impl MirrorChecker {
                 }
             }
             Observation::Assign { partitions } if partitions.iter().any(|read| read.topic.is_offset_syncs()) => {
-                self.checkpoint_tasks.insert(worker, seen.at);
+                self.checkpoint_tasks.start(worker, seen.at);
+                self.positions.drop_pending_checks();
             }
             Observation::Send { partition, value, .. } if partition.topic.is_offset_syncs() => {
                 self.unread_syncs.sent(*value, seen.at);
+                self.checkpoint_tasks.sync_sent(*value);
             }
             Observation::Poll { partition, values, .. } if partition.topic.is_offset_syncs() => {
-                values.iter().for_each(|value| self.unread_syncs.read(*value));
+                for value in values.iter() {
+                    self.unread_syncs.read(*value);
+                    self.checkpoint_tasks.sync_read(worker, *value, self.info.lag_max);
+                }
             }
             Observation::Poll { partition, base_offset, values, .. } => {
                 let Some(at) = number(&self.info.partitions, *partition) else { return };
@@ -334,9 +344,11 @@ impl MirrorChecker {
             }
             Observation::MirrorCheckpoint { group, partition, upstream, downstream } => {
                 let Some(at) = number(&self.info.partitions, *partition) else { return };
-                let task_started = self.checkpoint_tasks.get(&worker).copied();
-                let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at, worker, task_started };
-                let before = self.checkpoints.insert((group.clone(), at), new);
+                let key = (group.clone(), at);
+                let before = self.checkpoints.get(&key).map(|last| (*last, self.checkpoint_tasks.missed(worker, last)));
+                let record = self.checkpoint_tasks.emitted(worker);
+                let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at, worker, record };
+                self.checkpoints.insert(key, new);
                 checkpoint_safe::on_checkpoint(
                     &self.copies[at],
                     group,
@@ -419,19 +431,17 @@ impl MirrorChecker {
             self.backlog.look(now, lag.records, quiet + self.info.recovery);
         }
         self.looked = (self.metrics.copied, self.metrics.copied - self.looked.0);
-        self.positions.measure_bursts(&self.copies, self.info.lag_max);
         if lag.age.max(self.unread_syncs.age(now)) > Span::from_secs(1) {
             self.behind = now;
             self.positions.drop_pending_checks();
         } else if now.since(self.behind) > reread_bound::STEADY {
-            self.positions.look(
-                &self.info,
-                self.copies.as_slice(),
-                &self.checkpoints,
-                self.looked.1,
-                now,
-                &mut self.check_log,
-            );
+            let flow = Flow {
+                info: &self.info,
+                copies: &self.copies,
+                checkpoints: &self.checkpoints,
+                tasks: &self.checkpoint_tasks,
+            };
+            self.positions.look(flow, self.looked.1, now, &mut self.check_log);
         }
         self.check_lag(lag, now);
     }

@@ -4,10 +4,9 @@
 //! distance from the latest sync. A committed offset must be translated within two checkpoint intervals. The bound is
 //! checked only in steady state: neither the records nor the offset syncs have lagged, the target has no duplicates,
 //! and a coordinator has served the offset. The last condition is needed because a deposed coordinator may serve an
-//! offset that the group has already passed.
+//! offset that the group has already passed. Offset syncs that never reached the checkpoint task widen the bound.
 
 use std::collections::VecDeque;
-use std::ops::Range;
 
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{Group, ProcessId, TopicPartition, ValueId};
@@ -15,14 +14,15 @@ use faultline_types::time::{Instant, Span};
 
 use super::MirrorInfo;
 use super::checkpoint_safe::Checkpoint;
+use super::checkpoint_tasks::{CheckpointTasks, Missed};
 use super::copies::MirroredPartition;
-use crate::check_log::{CheckLog, Invariant};
+use crate::check_log::{CheckLog, Invariant, Permit};
 
 pub(crate) const SOURCE: &str = "KAFKA-14797, KAFKA-15202";
 
-/// Time without lag before the bound applies. A burst of records has fewer offset syncs, and groups need time to commit
-/// past the burst.
-pub(super) const STEADY: Span = Span::from_secs(20);
+/// Time without lag before the bound applies, in which the mirror's other clients recover too. A longer wait would hide
+/// KAFKA-15905, since the bound for an untranslated offset grows with every record mirrored.
+pub(super) const STEADY: Span = Span::from_secs(10);
 
 /// A group and the index of a mirrored partition.
 pub(super) type GroupPartition = (Group, usize);
@@ -56,38 +56,39 @@ pub(super) struct Positions {
     committed: ChunkedMap<GroupPartition, u64>,
     /// Offsets awaiting translation.
     due: ChunkedMap<GroupPartition, Position>,
-    /// By partition index.
-    bursts: Vec<Bursts>,
 }
 
-/// The runs of a partition's records that were mirrored between two samples, and that are due several offset syncs.
-#[derive(Clone, Debug, Default)]
-struct Bursts {
-    /// Their source offsets, in ascending order.
-    ranges: Vec<Range<u64>>,
-    /// The source offset that had been reached at the last sample.
-    end: u64,
+/// The state of the flow that the bound is checked against.
+#[derive(Clone, Copy)]
+pub(super) struct Flow<'a> {
+    pub(super) info: &'a MirrorInfo,
+    pub(super) copies: &'a [MirroredPartition],
+    pub(super) checkpoints: &'a ChunkedMap<GroupPartition, Checkpoint>,
+    pub(super) tasks: &'a CheckpointTasks,
 }
 
-impl Bursts {
-    /// Returns the number of records before an offset in its burst; 0 if it is in none.
-    fn before(&self, offset: u64) -> u64 {
-        let next = self.ranges.partition_point(|range| range.end <= offset);
-        self.ranges.get(next).map_or(0, |range| offset.saturating_sub(range.start))
-    }
-}
+/// Records by which `OffsetSyncStore` may round an offset down, for each record of its distance from the latest sync.
+/// Kafka states no such limit. Random, irregularly spaced syncs exceed four.
+const ROUNDING: u64 = 5;
+
+/// Time from a coordinator's response during which further offset syncs may reach the task before it translates.
+const RESPONSE_DELAY: Span = Span::from_secs(2);
 
 /// Maximum time from a coordinator's response until the checkpoint is written.
 const CHECKPOINT_DELAY: Span = Span::from_secs(5);
 
-/// A committed offset, and its distance from the end of the mirrored records when it was fetched from a coordinator.
+/// A committed offset that awaits translation.
 #[derive(Clone, Copy, Debug)]
 struct Position {
     upstream: u64,
-    behind: u64,
+    /// Its [`CheckpointTasks::distance`] when it was fetched from a coordinator.
+    distance: Option<u64>,
     at: Instant,
     /// The time at which a coordinator first served it.
     served: Option<Instant>,
+    /// Whether it was served again in a later round. A single response may have been lost, or gone to a consumer while
+    /// no checkpoint task was running.
+    is_served_again: bool,
 }
 
 impl Positions {
@@ -107,71 +108,63 @@ impl Positions {
 
     /// Records that a coordinator served a committed offset.
     pub(super) fn served(&mut self, key: GroupPartition, offset: u64, now: Instant) {
-        if let Some(position) = self.due.get_mut(&key).filter(|position| position.upstream <= offset) {
-            position.served.get_or_insert(now);
+        let Some(position) = self.due.get_mut(&key) else { return };
+        if offset < position.upstream {
+            // A stale offset rewinds the checkpoint, as if the group had rewound.
+            position.served = None;
+            position.is_served_again = false;
+            return;
         }
+
+        // Rounds are at least a second apart, whereas the members of a group fetch their offsets together.
+        let first = *position.served.get_or_insert(now);
+        position.is_served_again = now.since(first) >= Span::from_secs(1);
     }
 
-    /// Notes how many records were mirrored since the last sample.
-    pub(super) fn measure_bursts(&mut self, all: &[MirroredPartition], lag_max: u64) {
-        self.bursts.resize(all.len(), Bursts::default());
-        for (bursts, copies) in self.bursts.iter_mut().zip(all) {
-            let end = copies.newest().map_or(0, |newest| newest + 1);
-            // The source has lost records, and uses their offsets again.
-            if end < bursts.end {
-                bursts.ranges.retain(|range| range.end <= end);
-            }
-            if end > bursts.end + lag_max + 1 {
-                bursts.ranges.push(bursts.end..end);
-            }
-            bursts.end = end;
-        }
-    }
-
-    /// Drops all pending checks, because the mirror is lagging.
+    /// Drops all pending checks, because the mirror is lagging or its checkpoint task has restarted.
     pub(super) fn drop_pending_checks(&mut self) {
         self.due.clear();
     }
 
     /// Checks the committed offsets whose translation is due. `recent` is the number of records mirrored in the last
     /// second, whose offset syncs may still be in flight.
-    pub(super) fn look(
-        &mut self,
-        info: &MirrorInfo,
-        all: &[MirroredPartition],
-        checkpoints: &ChunkedMap<GroupPartition, Checkpoint>,
-        recent: u64,
-        now: Instant,
-        check_log: &mut CheckLog,
-    ) {
+    pub(super) fn look(&mut self, flow: Flow<'_>, recent: u64, now: Instant, check_log: &mut CheckLog) {
+        let Flow { info, checkpoints, tasks, .. } = flow;
         for (key, &upstream) in &self.committed {
             let Some(checkpoint) = checkpoints.get(key) else { continue };
-            let copies = &all[key.1];
+            let copies = &flow.copies[key.1];
+            let distance = |upstream| {
+                let (_, behind) = copies.read_again(upstream, checkpoint.downstream)?;
+                tasks.distance(key.1, upstream, behind)
+            };
             let Some(position) = self.due.get_mut(key) else {
-                if let Some((_, behind)) = copies.read_again(upstream, checkpoint.downstream) {
-                    self.due.insert(key.clone(), Position { upstream, behind, at: now, served: None });
+                if let distance @ Some(_) = distance(upstream) {
+                    let position = Position { upstream, distance, at: now, served: None, is_served_again: false };
+                    self.due.insert(key.clone(), position);
                 }
                 continue;
             };
+
             // The precision of a translation depends on how many records were mirrored after the committed offset. Keep
-            // updating that number until a coordinator serves the offset.
-            if position.served.is_none()
-                && let Some((_, behind)) = copies.read_again(position.upstream, checkpoint.downstream)
-            {
-                position.behind = behind;
+            // updating the distance until the task has the offset.
+            if position.served.is_none_or(|served| now.since(served) <= RESPONSE_DELAY) {
+                position.distance = distance(position.upstream);
             }
             let is_under_way = position.served.is_some_and(|served| now.since(served) < CHECKPOINT_DELAY);
             if now.since(position.at) < info.translated_within || is_under_way {
                 continue;
             }
-            if position.served.is_some() {
-                let name = info.partitions[key.1];
-                // Of a burst, only the last record is sure to get an offset sync, since `OffsetSyncWriter` keeps one
-                // pending sync per partition. A group may have stopped within one.
-                let unsynced = self.bursts[key.1].before(position.upstream);
-                let limit = 2 * info.lag_max + 4 * position.behind + recent + unsynced;
-                let resume = Resume { group: &key.0, name, offset: checkpoint.downstream };
-                position.check(copies, resume, limit, now, check_log);
+
+            // A task that has missed the last checkpoint may believe that a better one is in place.
+            let missed = tasks.newest().and_then(|worker| tasks.missed(worker, checkpoint));
+            if let Some(distance) = position.distance
+                && position.is_served_again
+                && missed != Some(Missed::Unacknowledged)
+            {
+                let permit = if let Some(Missed::Hazard(permit)) = missed { Some(permit) } else { None };
+                let limit = 2 * info.lag_max + ROUNDING * distance + recent;
+                let resume = Resume { group: &key.0, name: info.partitions[key.1], offset: checkpoint.downstream };
+                position.check(copies, resume, limit, permit, now, check_log);
             }
             self.due.remove(key);
         }
@@ -191,13 +184,14 @@ impl Position {
         copies: &MirroredPartition,
         Resume { group, name, offset: resume_offset }: Resume<'_>,
         limit: u64,
+        permit: Option<Permit>,
         now: Instant,
         check_log: &mut CheckLog,
     ) {
         let Some((again, _)) = copies.read_again(self.upstream, resume_offset) else { return };
         check_log.record_checks(Invariant::RereadBound, 1);
         if again > limit {
-            check_log.record_violation(Invariant::RereadBound, None, now, ProcessId(0), || {
+            check_log.record_violation(Invariant::RereadBound, permit, now, ProcessId(0), || {
                 let what =
                     format!("group {group} would re-read {again} records of {name} at the target (limit: {limit})");
                 let state = format!(

@@ -4,12 +4,15 @@ use std::sync::Arc;
 
 use faultline_types::id::{BrokerId, ClusterId, Group, MemberId, ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::connect::SHIFT_BITS;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use crate::{Invariant, MirrorChecker, MirrorFigures, MirrorInfo, Outcome};
+use crate::{Invariant, MirrorChecker, MirrorFigures, MirrorInfo, Outcome, Permit};
 
 const FROM: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
+const SYNCS: TopicPartition = TopicPartition { topic: Topic(60_005), partition: 0 };
+const CHECKPOINTS: TopicPartition = TopicPartition { topic: Topic(60_010), partition: 0 };
 const PRODUCER: ProcessId = ProcessId(7);
 const WORKER: ProcessId = ProcessId(9);
 const READER: ProcessId = ProcessId(11);
@@ -143,6 +146,47 @@ impl Mirror {
         self.checker.observe_reader(&seen);
     }
 
+    /// Creates a mirror that has mirrored 100 records, and has been idle for a while.
+    fn idle() -> Self {
+        let mut mirror = Self::new();
+        mirror.acknowledged(0..100);
+        mirror.copies(0..100, &Vec::from_iter(0..100));
+        mirror.pass(25);
+        mirror
+    }
+
+    fn worker(&mut self, what: Observation) {
+        let seen = self.seen(WORKER, what);
+        self.checker.observe_worker(&seen);
+    }
+
+    fn starts_checkpoint_task(&mut self) {
+        self.worker(Observation::Assign { partitions: [SYNCS].into() });
+        self.pass(1);
+    }
+
+    /// The worker sends an offset sync or a checkpoint for this source offset.
+    fn sends(&mut self, partition: TopicPartition, upstream: u64) {
+        let value = ValueId(upstream << SHIFT_BITS);
+        self.worker(Observation::Send { partition, value, acks: Acks::All, idempotent: false, max_in_flight: 1 });
+    }
+
+    /// The worker reads offset syncs or checkpoints for these source offsets, from the start of their topic.
+    fn reads(&mut self, partition: TopicPartition, upstream: &[u64]) {
+        let values = upstream.iter().map(|offset| ValueId(offset << SHIFT_BITS)).collect();
+        self.worker(Observation::Poll { partition, base_offset: 0, values, replica: BrokerId(1) });
+    }
+
+    /// Returns the violated invariants after a coordinator has served these offsets, one per second.
+    fn violated_after_serving(mut self, offsets: &[u64]) -> Vec<Invariant> {
+        for offset in offsets {
+            self.pass(1);
+            self.emit_checkpoint(*offset);
+        }
+        self.pass(7);
+        self.finish(false).0
+    }
+
     /// Returns the violated invariants and the metrics.
     fn finish(mut self, early: bool) -> (Vec<Invariant>, MirrorFigures) {
         self.checker.recovery_begins(self.now);
@@ -258,26 +302,12 @@ fn a_mirror_catches_up_when_the_faults_are_over() {
 /// Returns the invariants that these checkpoints violate, after 100 records were mirrored and the mirror has been idle
 /// for a while.
 fn violated_by(checkpoints: &[(u64, u64)]) -> Vec<Invariant> {
-    violated_after_bursts(1, checkpoints)
-}
-
-/// Like [`violated_by`], with this many records mirrored in each second.
-fn violated_after_bursts(size: u64, checkpoints: &[(u64, u64)]) -> Vec<Invariant> {
-    let mut mirror = Mirror::new();
-    for first in (0..100).step_by(size as usize) {
-        mirror.acknowledged(first..first + size);
-        mirror.copies(first..first + size, &Vec::from_iter(first..first + size));
-        mirror.pass(1);
-    }
-    mirror.pass(25);
+    let mut mirror = Mirror::idle();
     for (upstream, downstream) in checkpoints {
         mirror.commits(*upstream);
         mirror.checkpoint(*upstream, *downstream);
     }
-    mirror.pass(1);
-    mirror.emit_checkpoint(checkpoints[checkpoints.len() - 1].0);
-    mirror.pass(7);
-    mirror.finish(false).0
+    mirror.violated_after_serving(&[checkpoints[checkpoints.len() - 1].0; 2])
 }
 
 #[test]
@@ -298,7 +328,7 @@ fn a_checkpoint_may_go_back_only_if_its_task_started_before_the_other_workers_ch
             mirror.checker.observe_worker(&seen);
             mirror.pass(1);
         };
-        let start = Observation::Assign { partitions: [TopicPartition { topic: Topic(60_005), partition: 0 }].into() };
+        let start = Observation::Assign { partitions: [SYNCS].into() };
         mirror.acknowledged(0..3);
         mirror.copies(0..3, &[0, 1, 2]);
         from_other_worker(&mut mirror, start.clone());
@@ -308,23 +338,100 @@ fn a_checkpoint_may_go_back_only_if_its_task_started_before_the_other_workers_ch
         }
 
         let group = Group("orders".into());
-        from_other_worker(&mut mirror, Observation::MirrorCheckpoint { group, partition: FROM, upstream: 3, downstream: 2 });
+        from_other_worker(
+            &mut mirror,
+            Observation::MirrorCheckpoint { group, partition: FROM, upstream: 3, downstream: 2 },
+        );
         assert_eq!(mirror.finish(false).0.contains(&Invariant::CheckpointMonotonic), !is_concurrent);
     }
 }
 
 #[test]
-fn a_group_that_stopped_within_a_burst_may_read_the_burst_again() {
-    assert_eq!(violated_after_bursts(50, &[(98, 50)]), []);
-    assert_eq!(violated_after_bursts(50, &[(100, 50)]), [Invariant::RereadBound], "the last record has a sync");
+fn a_restarted_task_is_held_only_to_a_checkpoint_that_it_could_load() {
+    // The checkpoint for offset 90 is the second record of its topic.
+    let report = |is_acknowledged: bool, end: u64, read: &[u64]| {
+        let mut mirror = Mirror::idle();
+        mirror.sends(CHECKPOINTS, 90);
+        mirror.checkpoint(90, 90);
+        if is_acknowledged {
+            let (value, latency) = (ValueId(90 << SHIFT_BITS), Span::ZERO);
+            mirror.worker(Observation::SendOk {
+                partition: CHECKPOINTS,
+                value,
+                offset: Some(1),
+                acks: Acks::All,
+                latency,
+            });
+        }
+
+        mirror.starts_checkpoint_task();
+        mirror.worker(Observation::EndOffset { partition: CHECKPOINTS, offset: end });
+        mirror.reads(CHECKPOINTS, read);
+        mirror.sends(CHECKPOINTS, 91);
+        mirror.checkpoint(91, 80);
+        let (reports, _) = mirror.checker.finish(mirror.now, true);
+        reports.into_iter().find(|report| report.law == Invariant::CheckpointMonotonic)
+    };
+
+    assert!(report(false, 1, &[70]).is_none());
+    for read in [&[70, 90][..], &[70]] {
+        assert!(matches!(report(true, 2, read).unwrap().outcome, Outcome::Broken(_)), "{read:?}");
+    }
+    for (read, permit) in
+        [(&[][..], Permit::LossyTarget), (&[70, 75], Permit::LossyTarget), (&[70, 90, 75], Permit::AtLeastOnce)]
+    {
+        let report = report(true, read.len() as u64, read).unwrap();
+        assert!(report.permitted == 1 && report.notes[0].contains(permit.reason()), "{read:?}");
+    }
+}
+
+/// Returns an idle mirror whose checkpoint task has read these syncs, and has translated `upstream` to offset 50.
+fn with_syncs(syncs: &[u64], upstream: u64) -> Mirror {
+    let mut mirror = Mirror::idle();
+    mirror.starts_checkpoint_task();
+    syncs.iter().for_each(|sync| mirror.sends(SYNCS, *sync));
+    mirror.reads(SYNCS, syncs);
+    mirror.commits(upstream);
+    mirror.checkpoint(upstream, 50);
+    mirror
+}
+
+#[test]
+fn a_group_that_stopped_between_distant_syncs_may_read_the_gap_again() {
+    let violated = |syncs: &[u64], upstream| with_syncs(syncs, upstream).violated_after_serving(&[upstream; 2]);
+    assert_eq!(violated(&[49, 99], 98), []);
+    assert_eq!(violated(&[49, 96, 99], 98), [Invariant::RereadBound], "the group is past the gap");
+    assert_eq!(violated(&[49, 99], 100), [Invariant::RereadBound], "the last record has a sync");
+    assert_eq!(violated(&[49], 98), [Invariant::RereadBound], "the newest sync was never sent");
+    assert_eq!(violated(&[49, 93, 96, 99, 96], 95), [], "a repeated sync cleared the store");
+}
+
+#[test]
+fn syncs_that_are_lost_across_a_restart_widen_the_re_read_bound() {
+    let mut truncated = with_syncs(&[49, 99], 100);
+    truncated.starts_checkpoint_task();
+    truncated.reads(SYNCS, &[49]);
+    assert_eq!(truncated.violated_after_serving(&[100; 2]), []);
+
+    let mut pending = with_syncs(&[49], 100);
+    pending.begins(Some(99));
+    assert_eq!(pending.violated_after_serving(&[100; 2]), []);
+}
+
+#[test]
+fn a_translation_is_due_only_after_two_rounds_without_a_stale_offset() {
+    let violated = |served: &[u64]| with_syncs(&[49, 99], 100).violated_after_serving(served);
+    assert_eq!(violated(&[100]), []);
+    assert_eq!(violated(&[100, 100, 50]), []);
+    assert_eq!(violated(&[50, 100, 100]), [Invariant::RereadBound]);
 }
 
 #[test]
 fn a_checkpoint_bounds_the_records_that_are_re_read() {
-    // The limit is twice `offset.lag.max`, plus four times the distance from the end of the remote partition.
-    assert_eq!([violated_by(&[(100, 96)]), violated_by(&[(98, 86)])], [vec![], vec![]]);
+    // The limit is twice `offset.lag.max`, plus five times the distance from the end of the remote partition.
+    assert_eq!([violated_by(&[(100, 96)]), violated_by(&[(98, 84)])], [vec![], vec![]]);
     assert_eq!(
-        [violated_by(&[(100, 95)]), violated_by(&[(98, 85)])],
+        [violated_by(&[(100, 95)]), violated_by(&[(98, 83)])],
         [vec![Invariant::RereadBound], vec![Invariant::RereadBound]]
     );
 }
@@ -339,8 +446,8 @@ fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
         mirror.checkpoint(50, 50);
         mirror.pass(25);
         mirror.commits(100);
-        for _ in 0..4 {
-            mirror.pass(3);
+        for _ in 0..8 {
+            mirror.pass(2);
             mirror.emit_checkpoint(reported);
         }
         mirror.finish(false).0
@@ -483,8 +590,10 @@ fn a_group_that_rewinds_is_not_held_to_its_higher_offset() {
     for offset in [100, 30] {
         mirror.commits(offset);
         mirror.checkpoint(offset, offset);
-        mirror.pass(1);
-        mirror.emit_checkpoint(offset);
+        for _ in 0..2 {
+            mirror.pass(1);
+            mirror.emit_checkpoint(offset);
+        }
     }
 
     mirror.pass(7);
