@@ -27,6 +27,7 @@ pub mod extras;
 pub mod fault;
 mod groups;
 pub mod guest;
+pub mod hosted;
 mod join;
 pub mod library;
 pub mod librdkafka;

@@ -6,18 +6,22 @@ use faultline_types::defect::Defect;
 
 use crate::cluster::{FIXED, Kafka};
 use crate::extras;
+use crate::hosted::hosts_replication;
 
 pub(crate) const KEY: &str = "strict_isr";
 
 /// Returns whether the cluster's release forgets expansions, and only their consequences are violations.
 pub fn is_relaxed(kafka: &Kafka) -> bool {
-    let has_bug = kafka.version != FIXED && kafka.defects.has(Defect::ForgottenIsrExpansion);
+    let has_flag = kafka.version != FIXED && kafka.defects.has(Defect::ForgottenIsrExpansion);
+    // No flag fixes Kafka's own code.
+    let has_bug = has_flag || hosts_replication(kafka);
     has_bug && kafka.quorum.is_some() && !extras::strict_isr(kafka)
 }
 
-/// Sets the key, if it makes a difference.
+/// Sets the key, if it makes a difference. With hosted replication the bug cannot be turned off, so its harmless
+/// occurrences would hide every other failure.
 pub(crate) fn set(kafka: &mut Kafka) {
-    if is_relaxed(kafka) {
+    if is_relaxed(kafka) && !hosts_replication(kafka) {
         extras::set_strict_isr(kafka, true);
     }
 }

@@ -122,7 +122,9 @@ impl ChaosProfile {
             ChaosKind::LinkDown => Fault::LinkDown { host: host(random) },
             ChaosKind::Dns => {
                 let servers = server_hosts(scenario);
-                let answer = match random.below(4) {
+                // Hosted servers do not support the last answer, another server's address.
+                let answers = if crate::hosted::code_of(scenario).is_some() { 3 } else { 4 };
+                let answer = match random.below(answers) {
                     0 => DnsAnswer::Error,
                     1 => DnsAnswer::Timeout,
                     2 => DnsAnswer::Stale,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::hosted::support::has_kind;
 use crate::scenario::Scenario;
 
 /// Prerequisite of a fault kind.
@@ -244,9 +245,9 @@ impl ChaosKind {
         self.needs() == Needs::Sites
     }
 
-    /// Returns whether the scenario meets the kind's prerequisite.
+    /// Returns whether the scenario meets the kind's prerequisite, and any parts that run Kafka's code support it.
     pub fn is_possible(self, scenario: &Scenario) -> bool {
-        self.needs().missing(scenario).is_none()
+        self.needs().missing(scenario).is_none() && has_kind(scenario, self)
     }
 }
 

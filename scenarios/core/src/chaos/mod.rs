@@ -22,6 +22,7 @@ pub use kind::{ChaosKind, Group, Needs, Weights};
 
 use targeting::Targeting;
 
+use crate::hosted::support::has_kind;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::units::Share;
@@ -130,8 +131,13 @@ impl ChaosProfile {
                 self.window(targeting.stretch, scenario, &mut Random::new(seed, Purpose::Schedule, 1));
             at = self.after(anchor, length, scenario.phases.faults - duration, &mut random);
         }
+        let supported = self.weights.iter().filter(|(kind, _)| has_kind(scenario, *kind));
         let (kinds, weights): (Vec<ChaosKind>, Vec<u64>) =
-            self.weights.iter().map(|(kind, weight)| (kind, u64::from(weight))).unzip();
+            supported.map(|(kind, weight)| (kind, u64::from(weight))).unzip();
+        if kinds.is_empty() {
+            // `hosted::check` refuses such a profile, and is given the schedule.
+            return Vec::new();
+        }
         let kind = kinds[random.weighted(&weights)];
         let mut faults = self.generate_kind(kind, scenario, &targeting, at, duration, &mut random);
         // A server may have no peer, or share a host with it. A scenario file cannot express a route from a host to

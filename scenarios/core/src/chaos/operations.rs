@@ -11,6 +11,7 @@ use faultline_types::time::Span;
 
 use crate::cleanup;
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
+use crate::hosted::{code_of, hosts_replication};
 use crate::operation::{Condition, Operation, Partitions, Roll, Step};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -114,6 +115,8 @@ impl Draft<'_> {
         let changes_topics = used.iter().any(|it| matches!(it, Procedure::AddPartitions | Procedure::Recreate))
             || self.scenario.faults.iter().any(|planned| planned.fault.operation().is_some());
         match procedure {
+            Procedure::Upgrade | Procedure::Recreate if code_of(self.scenario).is_some() => false,
+            Procedure::DeleteRecords if hosts_replication(kafka) => false,
             Procedure::Configure | Procedure::Elect | Procedure::Roll | Procedure::Upgrade => true,
             Procedure::Reassign | Procedure::Emergency => self.brokers().len() > 1,
             Procedure::Evacuate => has_room,

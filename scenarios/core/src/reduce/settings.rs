@@ -85,6 +85,10 @@ impl Scenario {
     /// Returns all non-default settings, except sizes, times and the schedule.
     pub fn settings(&self) -> Vec<Setting> {
         let mut all = vec![Setting::KafkaVersion, Setting::ZooKeeperVersion];
+        if crate::hosted::code_of(self).is_some() {
+            // The jars decide the version, and each of its bug flags would cost a run.
+            all.clear();
+        }
         all.extend(self.cluster.kafka.defects.iter().map(Setting::KafkaDefect));
         all.extend(self.cluster.zookeeper.defects.iter().map(Setting::ZooKeeperDefect));
         let Expect { steady_state, throughout, at_end, totals, checks, .. } = &self.expect;

@@ -176,6 +176,8 @@ fn kafka() -> Json {
         ("version", text("`fixed`, or a release from 0.11.0 to 3.9; in KRaft mode from 3.6 to 4.4")),
         ("defects", defects(System::Kafka)),
         (crate::strict_isr::KEY, yes_or_no()),
+        (crate::hosted::KEY, choice(crate::hosted::PARTS.map(|(word, _)| word))),
+        (crate::hosted::JARS_KEY, each(text("The SHA-256 of a jar that ran; `--kafka-jars` replaces it"))),
         ("options", node()),
         ("controller_options", node()),
         ("controllers", each(on_host([]))),

@@ -18,6 +18,7 @@ mod clients;
 mod differences;
 mod general;
 mod guests;
+mod hosted;
 mod layout;
 mod options;
 mod schedule;
@@ -114,6 +115,7 @@ impl Scenario {
             let own =
                 general::values(CLUSTER_FIELDS, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
             let own = own.chain(topics::values(&one.workload)).chain(general::values(clients::FIELDS, &one));
+            let own = own.chain(hosted::value(&one));
             values.extend(own.map(|(key, value)| (format!("{prefix}{key}"), value)));
         }
         values
@@ -178,6 +180,7 @@ impl Scenario {
             let result = or_else(general::set(CLUSTER_FIELDS, one, key, value), || options::set(one, key, value));
             let result = or_else(result, || general::set(clients::FIELDS, one, key, value));
             let result = or_else(result, || sites::set(one, key, value));
+            let result = or_else(result, || hosted::set(one, key, value));
             match or_else(result, || topics::set(one, key, value)) {
                 Ok(()) => is_applied = true,
                 Err(why @ Refusal::NotApplicable(_)) => why_not = why,
@@ -213,6 +216,7 @@ impl Scenario {
             return "`transactional.id` cannot be set for all producers; use `transactions=true`".to_owned();
         }
         let options = Owner::ALL.into_iter().flat_map(Owner::keys).chain(topics::keys());
+        let options = options.chain([crate::hosted::KEY.to_owned()]);
         let keys: Vec<String> = values.into_keys().chain(options).chain(layout::keys(self)).collect();
         let hint = hint(key, keys.iter().map(String::as_str));
         format!("`{key}` is not a simulated setting{hint} (`sim scenarios settings` lists the keys)")

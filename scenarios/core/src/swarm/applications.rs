@@ -17,6 +17,7 @@ use faultline_types::time::Span;
 use super::configuration;
 use crate::choice::server_hosts;
 use crate::cluster::Kafka;
+use crate::hosted::hosts_replication;
 use crate::scenario::Scenario;
 use crate::workload::{ClientGroup, TopicSpec, Workload};
 
@@ -39,7 +40,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     let servers = server_hosts(scenario);
     let hosts = scenario.topology.host_ids().filter(|host| !servers.contains(host)).collect();
     configure_brokers(&mut scenario.cluster.kafka, &mut random);
-    let has_transactions = random.chance(3, 4);
+    let has_transactions = random.chance(3, 4) && !hosts_replication(&scenario.cluster.kafka);
     let mut draft = Draft { kafka: &scenario.cluster.kafka, workload: &mut scenario.workload, hosts, random };
     draft.producers(has_transactions);
     draft.consumers(has_transactions);

@@ -9,6 +9,7 @@ use faultline_types::kafka::config::{BrokerConfig, ReplicaSelector, Text};
 use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
+use crate::hosted::hosts_replication;
 use crate::netem::Netem;
 use crate::scenario::Scenario;
 
@@ -58,7 +59,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     }
     if random.chance(1, 12) {
         shorten_retention(scenario, random);
-    } else if random.chance(1, 12) {
+    } else if random.chance(1, 12) && !hosts_replication(&scenario.cluster.kafka) {
         compact(scenario, random);
     }
     if random.chance(1, 10) {

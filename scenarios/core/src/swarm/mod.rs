@@ -14,6 +14,7 @@ mod applications;
 mod conditions;
 mod configuration;
 mod faults;
+pub mod hosted;
 mod layout;
 pub mod load;
 mod migration;
@@ -252,6 +253,7 @@ impl Swarm {
         if self.configuration.is_generated() {
             start::generate(&mut scenario, &self.base, config_number);
             crate::strict_isr::set(&mut scenario.cluster.kafka);
+            hosted::generate(&mut scenario, config_number);
         }
         scenario.description = format!(
             "Generated {} {config_number} of the profile `{}` on {}.",

@@ -3,6 +3,7 @@
 use faultline_types::defect::{Defect, Defects, System};
 use faultline_types::id::{BrokerId, HostId, Sid};
 use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::kraft::rules::KraftRelease;
@@ -19,6 +20,7 @@ use crate::cluster::{Broker, Cluster, Controller, FIXED, Kafka, Quorum, ZooKeepe
 use crate::migration::{Blocker, blockers};
 use crate::node_options::{Misplaced, NodeOptions};
 use crate::topology::Topology;
+use crate::{extras, hosted};
 
 /// Value of `mode` for KRaft.
 const KRAFT: &str = "kraft";
@@ -199,8 +201,18 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
     if let Some(item) = fields.optional("migration") {
         read_migration(&item, topology, &mut kafka);
     }
+    extras::set_kafka_code(&mut kafka, read_kafka_code(&mut fields));
     fields.finish();
     kafka
+}
+
+/// Reads `kafka_code:` and `kafka_jars:`. The hashes alone host nothing.
+fn read_kafka_code(fields: &mut Fields<'_>) -> Option<KafkaCode> {
+    let listed = fields.optional(hosted::JARS_KEY);
+    let entries = listed.iter().flat_map(|item| item.entries("jars and their hashes"));
+    let jars = entries.filter_map(|(key, hash)| Some((key.name.clone(), hash.text("a SHA-256")?.to_owned()))).collect();
+    let (controllers, replication) = fields.optional(hosted::KEY)?.choice(&hosted::PARTS)?;
+    Some(KafkaCode { controllers, replication, jars })
 }
 
 /// Reads `migration:`, the quorum that a ZooKeeper-mode cluster migrates to.

@@ -10,6 +10,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use faultline_record::record::Record;
+use faultline_report::hosted::is_hosted;
 use faultline_scenario::swarm::Swarm;
 use faultline_types::observation::Observed;
 
@@ -128,6 +129,8 @@ fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sen
         let is_sparse = reduced.is_some() && options.sparse_pace;
         let swarm = reduced.unwrap_or(swarm);
         let scenario = Arc::new(swarm.world(config_number));
+        // On Kafka's code, a second run costs far more than diagnosing the first.
+        let diagnoses = !is_sparse || is_hosted(&scenario);
         let started = LazyCell::new(|| runner.start_up(&scenario, config_number, &mut |_: &Observed| {}));
         let mut cases = Cases::new(swarm, options, scenario.clone());
         for seed in seeds {
@@ -136,7 +139,7 @@ fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sen
             }
             // A runner without gates is a caller's own, which needs the whole schedule in advance.
             let gates = runner.gates().filter(|gates| options.fault_budget.is_some() || is_sparse && gates.is_any());
-            let result = gates.and_then(|gates| cases.run_measured(seed, gates, !is_sparse)).unwrap_or_else(|| {
+            let result = gates.and_then(|gates| cases.run_measured(seed, gates, diagnoses)).unwrap_or_else(|| {
                 case::run_scored(runner, &*started, seed, &cases.case(seed), &mut |_: &Observed| {})
             });
             if sender.send(triage::complete(runner, result)).is_err() {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use faultline_engine::kernel::Observer;
 use faultline_record::record::{Checkpoint, Record};
+use faultline_report::hosted::is_hosted;
 pub use faultline_report::recording::Guarded;
 use faultline_report::result::answer::Metrics;
 use faultline_report::result::gates::Gates;
@@ -144,7 +145,8 @@ impl Runner for Forks {
                 checkpoints.push(checkpoint);
                 ControlFlow::Continue(())
             });
-            run
+            // A copy holds only the journal of Kafka's inputs, so dropping the original frees its objects in the JVM.
+            if is_hosted(scenario) { run.clone() } else { run }
         });
         // If the warm-up panicked or violated an invariant, each seed runs from the start and reproduces that failure.
         let started = started.ok().filter(|run| !run.is_over() && !run.is_broken());

@@ -19,6 +19,7 @@ pub mod case;
 pub mod extent;
 pub mod findings;
 pub mod guided;
+mod hosted;
 #[cfg(not(target_family = "wasm"))]
 pub mod hunt;
 mod incidents;

@@ -53,7 +53,7 @@ impl Spec {
     /// Returns the generator of the campaign's cases.
     ///
     /// # Errors
-    /// The stored scenario is no longer valid.
+    /// The stored scenario is no longer valid, or needs something that its hosted parts do not support.
     pub fn swarm(&self) -> Result<Swarm, String> {
         let mut base = self.base()?;
         if let Some(budget) = Options::read(&self.scenario)?.fault_budget {
@@ -63,7 +63,9 @@ impl Spec {
             // The checks of guests' metrics hold only for the scenario's own faults.
             base.expect.guests.retain(|check| FigureBound::load(check).is_some());
         }
-        Ok(Swarm { base, profile: self.profile, configuration: self.configuration })
+        let swarm = Swarm { base, profile: self.profile, configuration: self.configuration };
+        faultline_scenario::swarm::hosted::check(&swarm)?;
+        Ok(swarm)
     }
 
     /// Returns the base scenario, with all of its expectations.
@@ -113,6 +115,7 @@ impl Spec {
         compare("strategy", format!("{:?}", self.strategy), format!("{:?}", other.strategy));
         compare("seeds", self.seeds(), other.seeds());
         compare("shard", format!("{}/{}", self.shard.0, self.shard.1), format!("{}/{}", other.shard.0, other.shard.1));
+        found.extend(super::hosted::differences(self, other));
         // A later build may format the same scenario differently, or reword the description of a built-in one.
         let read = |text: &str| {
             let scenario = Scenario::parse("the campaign's scenario", text).ok()?;

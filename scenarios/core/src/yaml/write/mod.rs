@@ -243,6 +243,12 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
         if crate::extras::strict_isr(kafka) {
             out.field(crate::strict_isr::KEY, "true");
         }
+        if let Some(code) = crate::extras::kafka_code(kafka) {
+            out.field(crate::hosted::KEY, crate::hosted::parts_word(code));
+            out.map(crate::hosted::JARS_KEY, |out| {
+                code.jars.iter().for_each(|(name, hash)| out.field(scalar(name), scalar(hash)));
+            });
+        }
         let defaults = kafka.broker_defaults().values();
         let own = |config: &BrokerConfig| {
             let mut values = changed(&config.values(), &defaults);

@@ -19,6 +19,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use faultline_record::record::Record;
+use faultline_report::hosted::is_hosted;
 use faultline_scenario::Seeds;
 use faultline_scenario::swarm::mutate::{Material, mutate};
 use faultline_scenario::swarm::{Case, Swarm, seeds_of, world_of};
@@ -115,7 +116,8 @@ pub fn run_scored<R: Runner, E>(
             .filter_map(|(planned, trace)| {
                 let Planned { number, case, parent } = planned;
                 let explicit = case.schedule.written_into(&case.scenario);
-                let flags = case.seeds.flags();
+                let jars = if is_hosted(&explicit) { " --kafka-jars DIR" } else { "" };
+                let flags = format!("{}{jars}", case.seeds.flags());
                 let is_new = corpus.add(Found { number, parent, case, trace });
                 is_new.then(|| (number, format!("# Run it with `sim run FILE {flags}`.\n{}", explicit.to_yaml())))
             })

@@ -7,6 +7,7 @@ use faultline_audit_core::advice;
 use faultline_invariants::Invariant;
 use faultline_record::file;
 use faultline_record::threads::with_threads;
+use faultline_report::hosted::is_hosted;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::{Budget, bugs};
 use faultline_report::result::RunResult;
@@ -48,6 +49,10 @@ pub(super) fn of_violations(groups: &[Group], replays: Replays<'_>, jobs: usize)
 pub(super) fn extents(groups: &[Group], replays: Replays<'_>) -> BTreeMap<u64, Extent> {
     let extent = |group: &Group| {
         let plan = plan(group, replays).ok().filter(|plan| plan.scenario.guests.is_empty())?;
+        // The extent is not worth seconds for each group.
+        if is_hosted(&plan.scenario) {
+            return None;
+        }
         Some((group.smallest, guard(|| Extent::of(plan.begin())).ok()?))
     };
     groups.iter().filter(|group| group.law != PANIC).filter_map(extent).collect()
@@ -103,5 +108,8 @@ fn hazard(group: &Group, replays: Replays<'_>) -> Option<String> {
 
 fn rerun(group: &Group, replays: Replays<'_>) -> Result<String, String> {
     let plan = plan(group, replays)?;
+    if is_hosted(&plan.scenario) {
+        return Err("known bugs are untested, as Kafka's code has no bug flags".to_owned());
+    }
     Ok(bugs::cause(&plan, &group.law).ok_or("a rerun with this build did not reach the violation")?.text)
 }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use faultline_analysis::impact::CauseId;
 use faultline_analysis::timeline::{about, grouped, many};
+use faultline_report::hosted::Code;
 use faultline_report::html::sheet::Part;
 use faultline_report::result::answer::{Metrics, Status};
 use faultline_report::result::failure::is_limit;
@@ -17,6 +18,7 @@ use faultline_report::text::numbers::percent;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
 
+use super::Covered;
 use super::ending::{CANNOT_JUDGE, Ending};
 use crate::fuzz::case::NOT_REPRODUCIBLE;
 use crate::fuzz::findings::Group;
@@ -81,8 +83,8 @@ pub struct Impacts<'a> {
     not_simulated: &'a [String],
     /// The parts of the input that decide the cluster and could not be read.
     pub unread: Vec<String>,
-    /// A sentence on what the schedules did, which a campaign without failures prints.
-    pub covered: Option<String>,
+    /// The code and the states that the campaign exercised.
+    pub covered: Covered,
     /// Sentences on the failures within its fault budget that it left out.
     pub untested: Vec<String>,
 }
@@ -104,7 +106,7 @@ impl<'a> Impacts<'a> {
             one: ending.one,
             not_simulated,
             unread: Vec::new(),
-            covered: None,
+            covered: Covered::default(),
             untested: Vec::new(),
         }
     }
@@ -339,7 +341,7 @@ impl<'a> Impacts<'a> {
         let is_first_in_headline = self.is_undecided() && !self.is_open();
         rows(&mut out, "Unread", self.unread.iter().skip(is_first_in_headline.into()).cloned());
         if self.is_green() {
-            rows(&mut out, "Covered", self.covered.clone());
+            rows(&mut out, "Covered", self.covered.schedules.clone());
             rows(&mut out, "Untested", self.untested.iter().cloned());
         }
 
@@ -370,6 +372,7 @@ impl<'a> Impacts<'a> {
         let mut out = String::new();
         let table = self.table();
         rows(&mut out, "Fix", fix);
+        rows(&mut out, "Code", self.covered.code.iter().flat_map(Code::lines));
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
         if table.is_empty() {
             return out;

@@ -16,6 +16,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use faultline_analysis::timeline::many;
+use faultline_report::hosted::{Code, is_hosted};
 use faultline_report::result::gates::{as_typed, is_gate};
 use faultline_report::text::command::command;
 use faultline_scenario::budget;
@@ -87,8 +88,22 @@ pub fn case_noun(spec: &Spec) -> &'static str {
     if spec.configuration == Configuration::AsWritten { "run" } else { SCHEDULE }
 }
 
+/// The code and the states that a campaign exercised.
+#[derive(Default)]
+pub struct Covered {
+    /// The parts that ran Kafka's own code, if any did.
+    code: Option<Code>,
+    /// A sentence on what the schedules did, which a campaign without failures prints.
+    schedules: Option<String>,
+}
+
+/// Describes what a campaign exercised.
+pub fn covered(spec: &Spec, summary: &Summary) -> Covered {
+    Covered { code: spec.base().ok().and_then(|base| Code::of(&base)), schedules: describe_schedules(spec, summary) }
+}
+
 /// Describes in a sentence how far the schedules went; `None` if they reached no state of a cluster.
-pub fn covered(spec: &Spec, summary: &Summary) -> Option<String> {
+fn describe_schedules(spec: &Spec, summary: &Summary) -> Option<String> {
     const EFFECTS: [(&str, &str); 4] = [
         ("leader moved", "moved a leader"),
         ("controller changed", "changed the controller"),
@@ -159,10 +174,10 @@ pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> String {
     out.push_str(&known_bugs::text(report, dir));
 
     let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, noun));
-    // A generated or built-in cluster has no real hosts.
+    // A generated or built-in cluster has no real hosts, and the bridge takes only the replay files of models.
     let is_own_cluster = !report.spec.configuration.is_generated()
         && faultline_scenario::library::find(&report.spec.name).is_err()
-        && report.spec.base().is_ok_and(|base| base.guests.is_empty());
+        && report.spec.base().is_ok_and(|base| base.guests.is_empty() && !is_hosted(&base));
     for group in &summary.groups {
         write_group(&mut out, report, group, dir, is_own_cluster);
     }
@@ -263,7 +278,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
 
     let as_written = spec.configuration == Configuration::AsWritten;
     let is_varied = spec.configuration == Configuration::Varied;
-    let value = json!({
+    let mut value = json!({
         "type": if as_written { "survey" } else { "fuzz" },
         "build": spec.build,
         "builds": provenance.counts,
@@ -307,5 +322,9 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
             "peak_memory_bytes": memory::peak(),
         },
     });
+    if let Some(code) = &impacts.covered.code {
+        value["kafka_code"] = json!(code);
+        value["kafka_code"]["jars"] = json!(super::hosted::code(spec).map(|code| code.jars));
+    }
     format!("{value:#}\n")
 }

@@ -39,9 +39,13 @@ pub fn html(report: &Report<'_>, dir: &Path) -> String {
         }));
     }
 
+    let mut verdict = impacts.headline();
+    if let Some(code) = &impacts.covered.code {
+        verdict += &format!("\nCode: {}", code.lines().join(" "));
+    }
     let page = Sheet {
         title: format!("{}, seeds {}", spec.name, spec.seeds()),
-        verdict: report.notices.iter().fold(impacts.headline(), |text, notice| format!("{text}\nNote: {notice}")),
+        verdict: report.notices.iter().fold(verdict, |text, notice| format!("{text}\nNote: {notice}")),
         clean: summary.failures == 0 && !impacts.is_undecided() && impacts.ending.is_complete(),
         parts,
         commands: Vec::new(),
