@@ -23,6 +23,7 @@ use self::commands::{
 use self::options::args::{Cli, Command, RunArgs};
 use self::options::cluster::ClusterArgs;
 use self::options::invocation::Invocation;
+use self::options::kafka_jars::KafkaJars;
 use self::options::{cluster, help, project, short_help, suggest};
 use self::output::{collisions, logging};
 
@@ -176,9 +177,12 @@ fn execute(cli: Cli, invocation: &Invocation, matches: &ArgMatches) -> Result<Ex
 pub fn main() -> ExitCode {
     cluster::forget_files();
     let _ledger = faultline_record::writer::ledger::open();
-    let (cli, invocation, matches) = parse();
+    let (cli, mut invocation, matches) = parse();
     logging::init();
-    let carried_out = std::panic::catch_unwind(AssertUnwindSafe(|| execute(cli, &invocation, &matches)));
+    let carried_out = std::panic::catch_unwind(AssertUnwindSafe(|| {
+        invocation.jars = KafkaJars::find(&invocation)?;
+        execute(cli, &invocation, &matches)
+    }));
     let exit = match carried_out {
         Ok(Ok(exit)) => exit,
         Ok(Err(failure)) => failure.report(),

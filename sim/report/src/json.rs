@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use faultline_analysis::checks::checker::CheckResults;
+use faultline_analysis::checks::exception::{Exception, stated_expectations};
 use faultline_analysis::checks::guests::GuestResults;
 use faultline_analysis::checks::mirrors::MirrorVerdict;
 use faultline_analysis::checks::recovery::Recovery;
@@ -17,6 +18,7 @@ use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::guest::INVARIANT_PREFIX;
 use faultline_types::id::{ClusterId, TopicPartition};
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::observation::{self, Observed};
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
@@ -130,8 +132,19 @@ impl<W: Write> JsonLines<W> {
         if let Some(guests) = &finished.judgement.guests {
             self.guest_invariants(guests);
         }
+        if let Some(Exception { at, what, trace }) = Exception::of(&finished.judgement) {
+            self.line(&json!({
+                "type": "law",
+                "law": EXCEPTION,
+                "source": "kafka",
+                "outcome": "broken",
+                "at": at,
+                "what": what,
+                "stack_trace": trace,
+            }));
+        }
 
-        for met in &finished.judgement.expectations {
+        for met in stated_expectations(&finished.judgement) {
             self.line(&json!({
                 "type": "expectation",
                 "expectation": met.name,

@@ -2,6 +2,7 @@
 
 pub mod diff;
 pub mod explain;
+pub mod hosted;
 pub mod html;
 pub mod interval;
 pub mod json;

@@ -51,6 +51,11 @@ impl Plan {
 
 /// Returns the default seed: the first that reproduces the scenario's known bug if only some seeds do, otherwise 0.
 pub fn first_seed(scenario: &Scenario) -> u64 {
+    // The search is for a bug of the models, and would take minutes on Kafka's code.
+    if crate::hosted::is_hosted(scenario) {
+        return 0;
+    }
+
     let Some(shown) = scenario.demonstrates.as_ref().filter(|shown| shown.within > 1) else { return 0 };
     let reproduces = |seed: &u64| {
         let run = Plan::new(scenario.clone(), (*seed).into()).begin();

@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 
 use faultline_analysis::timeline::about;
 use faultline_run::run::{Run, unformed};
+use faultline_scenario::extras::set_kafka_code;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, start};
 use faultline_types::observation::{DownCause, Observation, Observed};
@@ -36,6 +37,8 @@ pub fn extend_warm_up(scenario: &mut Scenario) -> Result<(), String> {
     let mut light = scenario.in_each_cluster(|one| {
         lead_in = lead_in.max(start::lead_in(one));
         start::clear(one);
+        // The models estimate the time for Kafka's code too, whose JVM has yet to start.
+        set_kafka_code(&mut one.cluster.kafka, None);
         one.limit_topics(1, 1);
         one.workload.records_per_second = 1;
     });
@@ -62,6 +65,7 @@ fn time_to_create_topics(scenario: &Scenario) -> Option<Span> {
         return None;
     }
     let mut idle = scenario.in_each_cluster(|one| {
+        set_kafka_code(&mut one.cluster.kafka, None);
         start::clear(one);
         one.workload.records_per_second = 1;
     });

@@ -3,6 +3,8 @@
 mod control_characters;
 mod help;
 #[cfg(unix)]
+mod kafka_jars;
+#[cfg(unix)]
 mod outputs;
 mod project;
 

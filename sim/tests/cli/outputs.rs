@@ -61,7 +61,7 @@ const DIRECTORIES: [(&str, &str, &str, &str, &str); 7] = [
     ("man", "", "", "", "sim.1"),
 ];
 /// The path options that only name inputs.
-const INPUTS: [&str; 12] = [
+const INPUTS: [&str; 13] = [
     "command-config",
     "data",
     "directories",
@@ -70,6 +70,7 @@ const INPUTS: [&str; 12] = [
     "histories",
     "history",
     "inventory",
+    "kafka-jars",
     "mm2-properties",
     "output-file",
     "sasl-users",

@@ -4,6 +4,7 @@ use faultline_campaigns::fuzz::memory;
 use faultline_import::lines;
 use faultline_record::record::Record;
 use faultline_record::shrink::Case;
+use faultline_report::hosted::require_jars;
 use faultline_report::plan::{Plan, read_back};
 use faultline_scenario::{Scenario, Seeds};
 use serde::{Deserialize, Serialize};
@@ -35,6 +36,7 @@ impl Opened {
     }
 
     pub(crate) fn of_record(record: &Record) -> Result<Self, String> {
+        require_jars(&record.scenario)?;
         let scenario = read_back(&Case::from(record).scenario, "the recorded run cannot be written as a scenario")?;
         Ok(Self {
             experiment: Experiment::of(&scenario, record.seeds),
@@ -56,6 +58,7 @@ impl Experiment {
     /// Checks that a browser can run a scenario.
     pub(crate) fn check(scenario: &Scenario) -> Result<(), String> {
         faultline_run::guests::check(scenario)?;
+        require_jars(scenario)?;
         memory::check(scenario, 1, MEMORY).map_err(|why| format!("{why} in a browser; use the command line"))
     }
 

@@ -6,6 +6,7 @@ use faultline_audit_core::sample::light_load;
 use faultline_audit_core::unread;
 use faultline_import::{Answers, AnyKafka, Import, Remark, Sites, Sorted, Storage, Version, lines, parse_start_up};
 use faultline_record::{base, file};
+use faultline_report::hosted::require_jars;
 use faultline_report::plan::first_seed;
 use faultline_scenario::census::{self, Census};
 use faultline_scenario::expect::Expect;
@@ -171,6 +172,7 @@ impl Source {
             let changed = census::with_settings(&import.scenario, &mut import.censuses, &pairs);
             import.scenario = changed.map_err(|why| format!("--set {why}"))?;
         }
+        require_jars(&import.scenario)?;
         Ok(import)
     }
 

@@ -10,6 +10,7 @@ use faultline_scenario::cluster::Broker;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::expect::Gauge;
 use faultline_scenario::expect::impact::guest_checks;
+use faultline_scenario::extras::kafka_code;
 use faultline_scenario::guest::MetricCheck;
 use faultline_scenario::mirror::Mirror;
 use faultline_scenario::operation::Operation;
@@ -24,10 +25,13 @@ use faultline_types::kafka::cleanup::messages::as_produce;
 use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::connect::has_source_worker;
 use faultline_types::kafka::group::config::Rebalancing;
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
+use super::clock_steps::ClockSteps;
+use super::exception::{self, Exception};
 use super::expectations::{Met, Meter, SurvivorAdjustment};
 use super::guests::GuestResults;
 use super::pace::{self, COMMIT_PAUSE, Load, MAX_REGULAR_SKEW};
@@ -62,6 +66,10 @@ pub struct RunChecker {
     guests: Option<(GuestResults, Vec<MetricCheck>)>,
     /// Whether there are servers for the built-in invariants to check.
     has_cluster: bool,
+    /// The first exception in Kafka's own code.
+    exception: Option<Met>,
+    /// `None` unless the replication is Kafka's own code.
+    clock_steps: Option<ClockSteps>,
 }
 
 // A derived `clone` is `#[inline]`, so `faultline-run` would compile it at its own, more costly optimisation level.
@@ -78,6 +86,8 @@ impl Clone for RunChecker {
             permanent: self.permanent.clone(),
             connect_strings: self.connect_strings.clone(),
             guests: self.guests.clone(),
+            exception: self.exception.clone(),
+            clock_steps: self.clock_steps.clone(),
             ..*self
         }
     }
@@ -123,11 +133,12 @@ impl CheckResults {
         })
     }
 
-    /// Returns the id, time and description of every violation, including those that guests reported.
+    /// Returns the id, time and description of every violation, including those of guests and Kafka's exceptions.
     pub fn violations(&self) -> impl Iterator<Item = (&str, Instant, &str)> {
         let built_in = self.broken().map(|(id, violation)| (id, violation.at, violation.what.as_str()));
         let of_guests = self.guests.iter().flat_map(|guests| &guests.violations);
-        of_guests.map(|it| (it.id.as_str(), it.at, it.what.as_str())).chain(built_in)
+        let exception = Exception::of(self).map(|exception| (EXCEPTION, exception.at, exception.what));
+        of_guests.map(|it| (it.id.as_str(), it.at, it.what.as_str())).chain(exception).chain(built_in)
     }
 
     /// Returns whether the run shows what a scenario's `demonstrates` claims.
@@ -214,6 +225,10 @@ impl RunChecker {
         Self {
             checker,
             unmet: Vec::new(),
+            exception: None,
+            clock_steps: kafka_code(&scenario.cluster.kafka)
+                .filter(|code| code.replication)
+                .map(|_| ClockSteps::default()),
             defects: scenario.cluster.kafka.defects.union(scenario.cluster.zookeeper.defects),
             meter: Meter::new(scenario, start),
             recovery: Watch::new(scenario.phases.quiet_hold),
@@ -242,6 +257,9 @@ impl RunChecker {
     /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
     pub fn set_schedule(&mut self, schedule: &Schedule) {
         self.permanent.set_schedule(schedule);
+        if let Some(steps) = &mut self.clock_steps {
+            steps.set_schedule(schedule);
+        }
         let is_wait = |timed: &&Timed| matches!(timed.fault.operation(), Some(Operation::Wait { .. }));
         self.waits = schedule.faults.iter().filter(is_wait).map(|timed| timed.id).collect();
         let deletes = |timed: &Timed| matches!(timed.fault.operation(), Some(Operation::DeleteTopic { .. }));
@@ -296,6 +314,13 @@ impl RunChecker {
         {
             return;
         }
+        if let Observation::Guest { report } = &seen.what
+            && let Some(trace) = exception::trace(report)
+        {
+            let server = &self.checker.facts().names[seen.process.0 as usize];
+            self.exception.get_or_insert_with(|| exception::store(server, seen.at, trace));
+            return;
+        }
         if let Some((guests, _)) = &mut self.guests {
             guests.observe(seen);
             if !self.has_cluster {
@@ -304,6 +329,9 @@ impl RunChecker {
             }
         }
         self.checker.observe(seen);
+        if let Some(steps) = &mut self.clock_steps {
+            steps.observe(seen);
+        }
         if self.recovery.observe(&seen.what, seen.at) {
             self.look_for_recovery(seen.at);
         }
@@ -330,6 +358,9 @@ impl RunChecker {
         self.look_for_recovery(now);
         self.quiet = Some(now);
         self.checker.recovery_begins(now);
+        if let Some(steps) = &self.clock_steps {
+            steps.report_waits(now, &mut self.checker);
+        }
     }
 
     /// Former name of [`Self::recovery_begins`].
@@ -404,6 +435,7 @@ impl RunChecker {
     /// Returns whether an invariant has been violated.
     pub fn is_broken(&self) -> bool {
         self.checker.first_violation().is_some()
+            || self.exception.is_some()
             || self.guests.as_ref().is_some_and(|(guests, _)| !guests.violations.is_empty())
     }
 
@@ -444,6 +476,7 @@ impl RunChecker {
                 recovered.took = guests.recovery(recovered.healed.unwrap_or(now));
             }
         }
+        expectations.extend(self.exception);
         CheckResults {
             guests: self.guests.map(|(guests, _)| guests),
             reports,

@@ -1,6 +1,7 @@
 //! Combines the results of several clusters into one, for campaigns, the exit status and shrinking.
 
 use faultline_invariants::{Coverage, InvariantReport, Outcome, ServiceLevels, Violation};
+use faultline_types::kafka::hosted::EXCEPTION;
 
 use super::checker::CheckResults;
 use super::mirrors::MirrorVerdict;
@@ -42,7 +43,9 @@ fn named(cluster: &str, mut results: CheckResults) -> CheckResults {
         for text in [&mut met.what, &mut met.expected] {
             *text = format!("{cluster}: {text}");
         }
-        met.name = format!("{cluster}.{}", met.name);
+        if met.name != EXCEPTION {
+            met.name = format!("{cluster}.{}", met.name);
+        }
     }
     results
 }

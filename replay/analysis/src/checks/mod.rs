@@ -2,10 +2,12 @@
 //! observations, whether simulated or real.
 
 pub mod checker;
+mod clock_steps;
 pub mod combined;
 mod continuous;
 mod deletions;
 pub(crate) mod ensembles;
+pub mod exception;
 pub mod expectations;
 pub(crate) mod fates;
 pub mod guests;

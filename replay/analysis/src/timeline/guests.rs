@@ -6,6 +6,8 @@ use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::guest::{INVARIANT_PREFIX, Report};
 use faultline_types::id::ProcessId;
 
+use crate::checks::exception;
+
 /// Selects the reports that get a line. Of a series of failed operations, only the first and the next success do.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GuestLines {
@@ -26,6 +28,9 @@ impl GuestLines {
 
 /// Returns the label and the text of a report.
 pub fn line(who: &str, report: &Report) -> (&'static str, String) {
+    if let Some(trace) = exception::trace(report) {
+        return ("process", exception::describe(who, trace));
+    }
     match report {
         Report::Event { text } => ("guest", format!("{who}: {text}")),
         Report::RoleBegin { name, epoch: 0 } => ("role", format!("{who} becomes {name}")),

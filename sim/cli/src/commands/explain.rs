@@ -10,7 +10,7 @@ use faultline_report::text;
 use faultline_report::text::command::command;
 
 use super::run::print;
-use crate::campaign::Work;
+use crate::campaign::{Work, threads};
 use crate::options::args::Format;
 use crate::options::changes::Changes;
 use crate::options::cluster::ClusterArgs;
@@ -24,6 +24,7 @@ use crate::{Exit, Failure, guests, output};
 /// Arguments of `sim explain`.
 #[derive(Debug, Args)]
 #[command(args = gate::of_one_run())]
+#[command(arg = crate::options::kafka_jars::flag())]
 pub struct ExplainArgs {
     /// A replay file, a built-in scenario, or a scenario file.
     #[arg(required_unless_present_any = ["cluster", "server_properties", "mm2_properties"])]
@@ -59,7 +60,10 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
     let gates = &invocation.gates;
     let selection =
         Selection { named: args.run.as_deref(), cluster: &args.cluster, cut: &args.cut, changes: &args.changes };
-    let (plan, source) = selection.run(args.seed, args.start_up_seed, invocation)?;
+    let (mut plan, mut source) = selection.run(args.seed, args.start_up_seed, invocation)?;
+    if !source.host(&mut plan, threads(args.jobs), invocation)? {
+        return Err(Failure::Input("there is nothing to explain".to_owned()));
+    }
     let gates = source.gates(gates);
     gate::check(&gates, &plan.scenario)?;
     let budget = reruns::budget(Budget::THOROUGH)?;

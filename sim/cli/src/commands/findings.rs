@@ -3,9 +3,11 @@
 use std::io::Write;
 
 use clap::Args;
+use faultline_analysis::checks::exception;
 use faultline_audit::catalog::{self, Class, Entry};
 use faultline_invariants::NOT_CHECKED;
 use faultline_report::text::command::command;
+use faultline_types::kafka::hosted::EXCEPTION;
 
 use super::defects;
 use crate::options::args::Format;
@@ -48,6 +50,10 @@ pub(crate) fn invariants(args: &InvariantsArgs) -> Result<Exit, Failure> {
 fn describe(out: &mut impl Write, id: &str) -> Result<Exit, Failure> {
     if let Some((name, needs)) = NOT_CHECKED.iter().find(|(known, _)| known.eq_ignore_ascii_case(id)) {
         writeln!(out, "{name} is not checked. It would need {needs}.")?;
+        return Ok(Exit::Clean);
+    }
+    if id.eq_ignore_ascii_case(EXCEPTION) {
+        writeln!(out, "{EXCEPTION}: {}. It is checked only with --kafka-jars.", exception::DESCRIPTION)?;
         return Ok(Exit::Clean);
     }
     if id.to_lowercase().starts_with(faultline_types::guest::INVARIANT_PREFIX) {

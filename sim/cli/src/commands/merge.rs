@@ -11,6 +11,7 @@ use faultline_campaigns::fuzz::scored::ScoredEvent;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::{Stored, read_scored};
 use faultline_campaigns::fuzz::task::Task;
+use faultline_report::hosted::require_jars;
 use faultline_report::recording::builds;
 use faultline_report::result::gates::Gates;
 use faultline_report::text::command::quoted;
@@ -54,6 +55,7 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     let base = spec.base().map_err(Failure::Input)?;
     // The report suggests commands of this executable.
     faultline_run::guests::check(&base).map_err(Failure::Input)?;
+    require_jars(&base).map_err(Failure::Input)?;
     gate::check(gates, &base)?;
     let (repeat, limits) = command(&shards, out, *gates, invocation)?;
     let limits = Options::of(&spec).add_gates(limits);

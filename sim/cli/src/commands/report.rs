@@ -30,6 +30,7 @@ use crate::{Exit, Failure, output};
 /// Arguments of `sim report`.
 #[derive(Debug, Args)]
 #[command(args = gate::of_one_run())]
+#[command(arg = crate::options::kafka_jars::flag())]
 pub struct ReportArgs {
     /// Built-in scenario, scenario file or replay file.
     pub run: Option<String>,
@@ -104,11 +105,12 @@ pub(crate) fn write(
 ) -> Result<Exit, Failure> {
     let selection =
         Selection { named: args.run.as_deref(), cluster: &args.cluster, cut: &args.cut, changes: &args.changes };
-    let (plan, source) = selection.run(args.seed, args.start_up_seed, invocation)?;
+    let (mut plan, mut source) = selection.run(args.seed, args.start_up_seed, invocation)?;
     if args.kind == Kind::Openmetrics && !plan.scenario.has_cluster() {
         let what = "exports the metrics of a cluster, and this scenario has none";
         return Err(Failure::Input(format!("--as openmetrics {what}")));
     }
+    source.host(&mut plan, 1, invocation)?;
     let gates = source.gates(gates);
     gate::check(&gates, &plan.scenario)?;
     let budget = reruns::budget(Budget::QUICK)?;

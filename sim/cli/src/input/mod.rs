@@ -13,6 +13,7 @@ use std::sync::{Mutex, PoisonError};
 use faultline_import::{HEAD, Import, Remark, Storage};
 use faultline_record::base;
 use faultline_record::writer::ledger;
+use faultline_report::hosted::require_jars;
 use faultline_report::text::command::command;
 use faultline_scenario::encoding::{self, EncodingError};
 use faultline_scenario::{Scenario, ScenarioError};
@@ -35,7 +36,9 @@ const MAX_CONFIGURATION: u64 = 32 << 20;
 pub(super) fn scenario(name_or_path: &str) -> Result<Scenario, Failure> {
     let looks_like_a_file = name_or_path == STANDARD_INPUT || base::is_path(name_or_path);
     if looks_like_a_file {
-        return scenario_file(Path::new(name_or_path));
+        let path = Path::new(name_or_path);
+        let scenario = scenario_file(path)?;
+        return check_jars(path, &scenario).map(|()| scenario);
     }
     let entry = faultline_scenario::library::find(name_or_path).map_err(Failure::Input)?;
     entry.scenario().map_err(|errors| list(&errors))
@@ -54,7 +57,8 @@ pub(super) fn scenario_for(name_or_path: &str, cluster: &mut Import) -> Result<S
         cluster
             .remarks
             .push(Remark::notice(format!("{name_or_path} is read with the imported cluster as its `base`.")));
-        parsed.map_err(|errors| list(&errors))
+        let scenario = parsed.map_err(|errors| list(&errors))?;
+        check_jars(path, &scenario).map(|()| scenario)
     })
 }
 
@@ -68,10 +72,11 @@ pub(super) fn with_census(name_or_path: &str) -> Result<Import, Failure> {
     }
     let path = Path::new(name_or_path);
     let (scenario, censuses) = base::parse_with_census(path, &read(path)?).map_err(|errors| list(&errors))?;
+    check_jars(path, &scenario)?;
     check_guests(path, &scenario).map(|()| Import::new(scenario, censuses))
 }
 
-/// Loads a scenario file.
+/// Loads a scenario file, which need not be runnable with this command's jars.
 ///
 /// # Errors
 /// The file is unreadable or invalid.
@@ -79,6 +84,11 @@ pub(super) fn scenario_file(path: &Path) -> Result<Scenario, Failure> {
     let text = read(path)?;
     let scenario = base::parse(path, &text).map_err(|errors| list(&errors))?;
     check_guests(path, &scenario).map(|()| scenario)
+}
+
+/// Checks that the command has jars if the scenario runs Kafka's own code.
+fn check_jars(path: &Path, scenario: &Scenario) -> Result<(), Failure> {
+    require_jars(scenario).map_err(|why| Failure::Input(format!("{}: {why}", path.display())))
 }
 
 /// Checks that this executable contains the programs of the scenario's guests.

@@ -37,6 +37,7 @@ pub(crate) fn open(path: &Path) -> Result<ReplayFile, Failure> {
         let hint = format!("; `{} {} --record FILE` records a scenario", name(), quoted(["run", &typed]));
         Failure::Input(format!("{error}{}", if is_scenario { &hint } else { "" }))
     })?;
+    input::check_jars(path, &record.scenario)?;
     input::check_guests(path, &record.scenario)?;
     let gates = gate::missed(&record.outcome)
         .map_err(|why| Failure::Input(format!("{typed}: {why}; replay it with {}", record.build)))?;

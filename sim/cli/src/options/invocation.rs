@@ -12,6 +12,7 @@ use super::changes::length;
 use super::cluster::EXCLUDE;
 use super::cut::FAULT;
 use super::gate::{self, ALLOW, DENY, MAX_MIRROR_LAG};
+use super::kafka_jars::KafkaJars;
 use super::project::Places;
 use crate::input::render::OFFLINE;
 
@@ -30,6 +31,7 @@ pub(crate) struct Invocation {
     /// The places of the settings that came from the project file.
     pub(crate) setting_places: Places,
     pub(crate) typed: Typed,
+    pub(crate) jars: KafkaJars,
 }
 
 impl Invocation {
@@ -48,6 +50,7 @@ impl Invocation {
             is_offline: typed.has(OFFLINE),
             setting_places,
             typed,
+            jars: KafkaJars::default(),
         })
     }
 

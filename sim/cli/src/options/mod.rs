@@ -8,6 +8,7 @@ pub mod experiment;
 pub mod gate;
 pub(crate) mod help;
 pub(crate) mod invocation;
+pub(crate) mod kafka_jars;
 pub(crate) mod live;
 pub(crate) mod plan;
 pub(crate) mod project;

@@ -17,6 +17,7 @@ use super::gate;
 use super::invocation::Invocation;
 use super::repeat::RepeatCommand;
 use crate::commands::defects;
+use crate::commands::replay::confirm;
 use crate::input::replay_file;
 use crate::{Failure, output};
 
@@ -36,6 +37,18 @@ pub(crate) enum Source {
 }
 
 impl Source {
+    /// Prepares the jars, if there are any. A recording of other code is replaced by a run on them, see [`confirm`].
+    /// Returns whether its failure, if it had one, is still there.
+    pub(crate) fn host(&mut self, plan: &mut Plan, jobs: usize, invocation: &Invocation) -> Result<bool, Failure> {
+        let Self::Recording(file) = self else {
+            invocation.jars.start(&plan.scenario, &plan.schedule, jobs)?;
+            return Ok(true);
+        };
+        let recurs = confirm::replace(file, jobs, invocation)?;
+        *plan = file.plan();
+        Ok(recurs)
+    }
+
     /// Returns the gates of the command line, or else that of the replay file.
     pub(crate) fn gates(&self, given: &Gates) -> Gates {
         match self {
@@ -48,11 +61,12 @@ impl Source {
 impl Selection<'_> {
     /// Returns the changed scenario and its `sim run` command. Remarks go to standard error.
     pub(crate) fn scenario(&self, invocation: &Invocation) -> Result<(Scenario, RepeatCommand), Failure> {
-        let mut chosen =
-            self.cluster.choose_with_wan(self.named, "stretch-cluster", self.cut.cut.is_some(), invocation)?;
+        let default = invocation.jars.default_scenario("stretch-cluster");
+        let mut chosen = self.cluster.choose_with_wan(self.named, default, self.cut.cut.is_some(), invocation)?;
         let mut scenario = self.cut.apply(chosen.scenario, &mut chosen.remarks, invocation)?;
         chosen.remarks.iter().for_each(output::print_stderr);
         change(&mut scenario, self.changes, invocation)?;
+        invocation.jars.host(&mut scenario)?;
         Ok((scenario, RepeatCommand::run(&chosen.words, invocation)))
     }
 

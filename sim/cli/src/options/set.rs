@@ -6,6 +6,7 @@
 use clap::Args;
 use faultline_audit_core::unread;
 use faultline_import::{Import, Remark};
+use faultline_report::hosted::require_jars;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::{self, Census};
 use faultline_scenario::settings::{self, Difference};
@@ -91,7 +92,7 @@ fn with_settings(
     invocation: &Invocation,
 ) -> Result<Scenario, Failure> {
     let before = censuses.to_vec();
-    census::with_settings(scenario, censuses, pairs).map_err(|why| {
+    let changed = census::with_settings(scenario, censuses, pairs).map_err(|why| {
         // A setting may be valid only together with others, so blame the first whose removal helps. If several are
         // wrong, no removal does, and it is the one that gives the same error alone.
         let error_of = |pairs: &[Pair]| census::with_settings(scenario, &mut before.clone(), pairs).err();
@@ -102,7 +103,9 @@ fn with_settings(
             Some(place) => Failure::Input(format!("{place}: set: {why}")),
             None => Failure::Input(format!("{flag} {why}")),
         }
-    })
+    })?;
+    require_jars(&changed).map_err(Failure::Input)?;
+    Ok(changed)
 }
 
 /// Gives unread places their values, and returns warnings.

@@ -5,6 +5,7 @@
 
 pub(crate) mod advice;
 pub(crate) mod collisions;
+pub(crate) mod kafka_log;
 pub(crate) mod logging;
 mod paint;
 pub(crate) mod progress_line;

@@ -13,11 +13,13 @@ use faultline_invariants::{Family, Invariant};
 use faultline_record::record::{Checkpoint, RecordedViolation};
 use faultline_run::run::Finished;
 use faultline_types::guest::INVARIANT_PREFIX;
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 
 pub use self::necessary::{MAX_FAULTS, Needed};
 use crate::Finish;
+use crate::hosted::{self, Code};
 use crate::plan::Plan;
 use crate::result::RunResult;
 use crate::result::answer::Status;
@@ -89,6 +91,8 @@ impl<'a> Explanation<'a> {
         let mut out = String::new();
         details::rows(&mut out, "Verdict", [self.summary().headline(&self.result)]);
         details::rows(&mut out, "Invariant", self.invariant().map(|invariant| invariant.description().to_owned()));
+        details::rows(&mut out, "Exception", hosted::stack_trace(&self.finished.judgement));
+        details::rows(&mut out, "Code", self.result.code.iter().flat_map(Code::lines));
         details::rows(&mut out, "Run", [format!("{} (seed {})", self.plan.scenario.name, self.plan.seeds)]);
         out
     }
@@ -177,10 +181,12 @@ impl<'a> Explanation<'a> {
         Invariant::named(&self.violation()?.law)
     }
 
-    /// Returns whether the run violated a built-in invariant or that of a guest.
+    /// Returns whether the run violated a built-in invariant or that of a guest, or Kafka's code threw.
     fn violates_invariant(&self) -> bool {
         self.invariant().is_some()
-            || self.violation().is_some_and(|violation| violation.law.starts_with(INVARIANT_PREFIX))
+            || self
+                .violation()
+                .is_some_and(|violation| violation.law == EXCEPTION || violation.law.starts_with(INVARIANT_PREFIX))
     }
 
     /// Continues a run beyond its violation, and tells how records are then lost, if any are.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use faultline_analysis::checks::checker::CheckResults;
+use faultline_analysis::checks::exception::{self, Exception};
 use faultline_analysis::impact::WriteStall;
 use faultline_analysis::impact::consumption::Consumption;
 use faultline_analysis::timeline::builder::Line;
@@ -18,6 +19,7 @@ use faultline_scenario::schedule::Schedule;
 use faultline_scenario::start::preset;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::id::ClusterId;
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::Inspector;
@@ -221,8 +223,14 @@ fn violations(results: &CheckResults, topics: &TopicNames, start: Instant) -> Ve
         at: seconds(violation.at, start),
         what: violation.what.clone(),
     });
+    let thrown = Exception::of(results).map(|thrown| ViolationMarker {
+        law: EXCEPTION.to_owned(),
+        says: exception::DESCRIPTION.to_owned(),
+        at: seconds(thrown.at, start),
+        what: thrown.what.to_owned(),
+    });
 
-    let mut all: Vec<_> = of_guests.chain(in_order(results).into_iter().map(marker)).collect();
+    let mut all: Vec<_> = of_guests.chain(thrown).chain(in_order(results).into_iter().map(marker)).collect();
     all.sort_by(|a, b| a.at.total_cmp(&b.at));
     all
 }

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::data::{ViolationMarker, seconds};
 use super::scenes::Scene;
+use crate::hosted::{self, Code};
 use crate::plan::Plan;
 use crate::result::answer::Status;
 use crate::result::effects::applications;
@@ -117,6 +118,8 @@ impl Header {
         let clients = applications::entries(&result.impact, true).into_iter().map(|lines| plain(lines.join("; ")));
 
         let rows = [
+            row("Exception", hosted::stack_trace(results).into_iter().map(plain).collect()),
+            row("Code", result.code.iter().flat_map(Code::lines).map(plain).collect()),
             row("Invariant", violations.iter().take(1).map(invariant).collect()),
             row("Impact", result.findings().iter().map(effect).collect()),
             row("Limits", StatedLimit::all(result).iter().map(|limit| plain(limit.text())).collect()),

@@ -3,7 +3,7 @@
 faultline.verdict = (title, { status, summary, why, harm, rows }, goTo) => {
   const { make, rich, header, states } = faultline;
   /** Rows that qualify the whole page, and so are never folded away. */
-  const PROMINENT = ["Differs from the recording", "Seeds"];
+  const PROMINENT = ["Differs from the recording", "Seeds", "Exception", "Code"];
 
   /** @param {VerdictItem} item */
   const statement = ({ text, status, at }) => {

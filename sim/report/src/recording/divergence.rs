@@ -8,6 +8,7 @@ use faultline_types::time::Instant;
 use serde_json::{Map, Value, json};
 
 use super::{Guarded, ReplayFile, builds};
+use crate::hosted;
 use crate::result::effects::violations;
 use crate::result::gates::is_gate;
 use crate::text::command::{name, quoted};
@@ -130,7 +131,7 @@ pub fn notice(file: &ReplayFile, rows: Vec<Row>) -> String {
 /// `sim replay`.
 pub fn advice(file: &ReplayFile, flags: &[String]) -> Vec<Row> {
     let record = &file.record;
-    let replay = quoted(["replay", &file.path]);
+    let replay = quoted(["replay", &file.path].into_iter().chain(hosted::flags().iter().copied()));
     let recorder = builds::name(&record.build);
     if file.is_of_this_build() {
         let reason = format!(
@@ -144,7 +145,7 @@ pub fn advice(file: &ReplayFile, flags: &[String]) -> Vec<Row> {
         "It was recorded by {recorder}, and this is {}. Runs can differ between builds; that is not an error.",
         crate::build_identity()
     );
-    let replay = quoted(["replay", &file.path].into_iter().chain(flags.iter().map(String::as_str)));
+    let replay = if flags.is_empty() { replay } else { format!("{replay} {}", quoted(flags)) };
     let repeat = match builds::exact_commit(&record.build) {
         _ if !record.scenario.guests.is_empty() => "use that build with the guests' code of that time.".to_owned(),
         Some(commit) => format!("check out {commit} and run: cargo run --release -p sim -- {replay}"),

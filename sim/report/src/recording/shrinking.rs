@@ -16,6 +16,7 @@ use faultline_types::time::Instant;
 use serde_json::json;
 
 use super::divergence::Comparison;
+use crate::hosted::is_hosted;
 use crate::result::effects::violations::violated;
 use crate::result::gates::{as_typed, is_gate};
 use crate::text::command::command;
@@ -201,7 +202,7 @@ impl ShrinkReport<'_> {
             for step in ["plan", "run"] {
                 let _ = writeln!(out, "{}", command(["bridge", step, record, "--inventory", "hosts.yaml"]));
             }
-        } else if self.origin.is_some() {
+        } else if self.origin.is_some() && !is_hosted(&shrunk.case.scenario) {
             let _ = writeln!(out, "{}", command(["shrink", record, "--real-hosts"]));
         }
         out

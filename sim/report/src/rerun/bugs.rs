@@ -21,6 +21,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::budget::{Budget, Untested};
 use super::{allowance, stalls};
+use crate::hosted::is_hosted;
 use crate::plan::Plan;
 use crate::result::RunResult;
 use crate::result::answer::Status;
@@ -38,7 +39,9 @@ const MAX_FORKED_EVENTS: u64 = Budget::THOROUGH.events / 100;
 /// a mechanism that reruns refute.
 pub fn attribute(plan: &Plan, finished: &Finished, result: &mut RunResult) {
     attribute_violation(plan, finished, result, &[]);
-    stalls::attribute(plan, finished, result);
+    if !is_hosted(&plan.scenario) {
+        stalls::attribute(plan, finished, result);
+    }
 }
 
 /// Adds the known bugs behind the first violation to the result's causes. `likely` are the culprits of a similar run,
@@ -77,6 +80,10 @@ pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunRes
 /// violate `invariant` first.
 pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
     Invariant::named(invariant)?;
+    if is_hosted(&plan.scenario) {
+        return None;
+    }
+
     let mut budget = Budget::THOROUGH;
     let finished = budget.run(0, || plan.begin(), &mut |_: &Observed| {}).ok()?;
     let mut inquiry = Inquiry::new(plan, &finished).filter(|inquiry| inquiry.violation.law == invariant)?;
@@ -127,6 +134,11 @@ struct Found {
 
 impl<'a> Inquiry<'a> {
     fn new(plan: &'a Plan, finished: &Finished) -> Option<Self> {
+        // No flag switches a bug of Kafka's own code off, so reruns could neither blame nor clear one.
+        if is_hosted(&plan.scenario) {
+            return None;
+        }
+
         let violated = in_order(&finished.judgement);
         let (report, first) = *violated.first()?;
         let bugs = present(plan);

@@ -147,6 +147,8 @@ pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
         _ => server_gaps(&one.cluster),
     };
     for gap in scenario.cluster_ids().flat_map(|id| gaps(scenario.seen_from(id))) {
+        // All differences of a Kafka version concern the clients, which stay models.
+        let gap = if crate::hosted::is_hosted(scenario) { format!("in the modelled clients, {gap}") } else { gap };
         if !all.contains(&gap) {
             all.push(gap);
         }

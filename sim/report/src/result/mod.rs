@@ -57,6 +57,7 @@ use self::guest_metrics::GuestMetrics;
 use self::scorecard::{MoreMetrics, Scorecard};
 use self::stated::StatedLimit;
 use self::verdict::{Evidence, Verdict};
+use crate::hosted::Code;
 use crate::rerun::allowance::KnownBug;
 
 /// The measurements of a run, its findings, their causes, and the verdict.
@@ -88,6 +89,8 @@ pub struct RunResult {
     pub topics: TopicNames,
     /// The metrics of the guests, if there are any.
     pub guests: Option<GuestMetrics>,
+    /// The parts that ran Kafka's own code, if any did.
+    pub code: Option<Code>,
     /// The applications' failovers and failbacks.
     pub(crate) moves: Vec<Move>,
     /// The paths, conditions and faults of the causes.
@@ -143,6 +146,7 @@ impl RunResult {
             causes,
             minor_causes,
             not_simulated: not_simulated(scenario),
+            code: Code::of(scenario),
             mirrors: consumption.mirrors,
             review,
             moves,
@@ -182,6 +186,7 @@ impl RunResult {
             recovery,
             impact,
             mirrors: Vec::new(),
+            code: None,
             failover: None,
             moves: Vec::new(),
             review: Review::default(),

@@ -5,6 +5,8 @@ use std::env;
 
 use faultline_run::guests::is_installed;
 
+use crate::hosted;
+
 const SIM: &str = "sim";
 
 /// Joins words with shell quoting.
@@ -16,8 +18,13 @@ pub fn quoted<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
     words.into_iter().map(quote).collect::<Vec<_>>().join(" ")
 }
 
-/// Returns a command line that runs this program with the given arguments.
+/// Returns a command line that runs this program with the given arguments, and with the same Kafka jars.
 pub fn command<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
+    let given = Vec::from_iter(words);
+    let mut words: Vec<&str> = given.iter().map(AsRef::as_ref).collect();
+    if words.first().is_some_and(|name| hosted::COMMANDS.contains(name)) && !words.contains(&hosted::FLAG) {
+        words.extend(hosted::flags());
+    }
     format!("{} {}", program(), quoted(words))
 }
 

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use faultline_analysis::checks::checker::CheckResults;
+use faultline_analysis::checks::exception::stated_expectations;
 use faultline_analysis::checks::expectations::Met;
 use faultline_analysis::checks::guests::GuestResults;
 use faultline_analysis::impact::{Cause, CauseId};
@@ -13,6 +14,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::expect::Severity;
 use faultline_types::guest::{CLIENTS_FINISH, INVARIANT_PREFIX, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY};
 
+use crate::hosted::{self, Code};
 use crate::result::RunResult;
 use crate::result::answer::Status;
 use crate::result::effects::{applications, steps, violations};
@@ -46,6 +48,7 @@ pub fn effects(result: &RunResult, results: &CheckResults) -> String {
 /// Formats the violation and the findings, without the first `skipped` ones.
 pub fn finding_rows(result: &RunResult, results: &CheckResults, skipped: usize) -> String {
     let mut out = String::new();
+    rows(&mut out, "Exception", hosted::stack_trace(results));
     let violated = violations::in_order(results);
     if let [(report, first), later @ ..] = &violated[..] {
         rows(&mut out, "Invariant", [format!("{} ({})", report.law.description(), report.source)]);
@@ -64,6 +67,7 @@ pub fn finding_rows(result: &RunResult, results: &CheckResults, skipped: usize) 
 
     rows(&mut out, "Impact", result.statements().skip(skipped).map(|(_, text)| text.to_owned()));
     rows(&mut out, "Limits", StatedLimit::all(result).iter().map(StatedLimit::text));
+    rows(&mut out, "Code", result.code.iter().flat_map(Code::lines));
     out
 }
 
@@ -174,7 +178,7 @@ pub(crate) fn checks(results: &CheckResults) -> Vec<String> {
     }
 
     let met = results.expectations.iter().filter(|met| met.met).count();
-    let all = results.expectations.len();
+    let all = stated_expectations(results).count();
     if all > 0 {
         counts.push(format!("{met} of {} met", many(all as u64, "expectation")));
     }
@@ -233,11 +237,11 @@ pub(crate) fn word(met: &Met) -> &'static str {
 
 /// Formats the table of the scenario's expectations.
 pub fn expectations(results: &CheckResults) -> String {
-    if results.expectations.is_empty() {
+    if stated_expectations(results).next().is_none() {
         return String::new();
     }
     let mut out = String::from("\nExpectations of the scenario\n");
-    for met in &results.expectations {
+    for met in stated_expectations(results) {
         let _ = writeln!(out, "  {:<8} {}", word(met), met.what);
     }
     out

@@ -35,6 +35,7 @@ pub use faultline_invariants::moment;
 use faultline_record::record::Outcome;
 use faultline_run::run::Finished;
 use faultline_scenario::cluster::{Cluster, FIXED};
+use faultline_scenario::extras::kafka_code;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_scenario::topology::{Link, Topology};
@@ -46,6 +47,7 @@ use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
 use self::command::command;
+use crate::hosted;
 use crate::result::effects::guests;
 use crate::result::gates::is_gate;
 
@@ -173,7 +175,10 @@ pub fn members(cluster: &Cluster) -> String {
                 0 => String::new(),
                 standby => format!(" with {standby} on standby"),
             },
-            release("Kafka", &cluster.kafka.version, cluster.kafka.defects)
+            match kafka_code(&cluster.kafka) {
+                Some(_) if cluster.kafka.version == FIXED => "Kafka's code and idealised models".to_owned(),
+                _ => release("Kafka", &cluster.kafka.version, cluster.kafka.defects),
+            }
         ),
     };
 
@@ -208,6 +213,9 @@ fn cluster(scenario: &Scenario, sites: &str) -> String {
     let defects: Vec<_> = cluster.kafka.defects.union(cluster.zookeeper.defects).iter().map(|bug| bug.word()).collect();
     match defects.len() {
         0 => {}
+        all if hosted::is_hosted(scenario) => {
+            let _ = writeln!(out, "bugs       {}, with no effect on Kafka's own code", many(all as u64, "bug flag"));
+        }
         1..=MAX_DEFECTS => {
             let _ = writeln!(out, "bugs       {}", defects.join(", "));
         }
@@ -394,7 +402,7 @@ pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) 
         row("trace the cause", &command(["explain", file]));
         row("shrink it", &command(["shrink", file]));
         row("step through it", &command(["replay", file, "--step"]));
-        if !is_gate(&violation.law) {
+        if !is_gate(&violation.law) && hosted::flags().is_empty() {
             row("probability", &command(["odds", file]));
         }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use faultline_analysis::checks::exception::Exception;
 use faultline_analysis::released::cluster_of;
 use faultline_analysis::timeline::about;
 use faultline_analysis::timeline::builder::Line;
@@ -15,6 +16,7 @@ use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates, are_measured, 
 use faultline_report::result::{Finding, Kind, RunResult};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
 
@@ -50,11 +52,26 @@ impl Expected {
     }
 }
 
+/// The answer for one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Answer {
+pub enum Answer {
+    /// The run failed the same gate, invariant or expectation.
     Reproduced,
+    /// It did not.
     NotReproduced,
+    /// The run could not show that failure.
     NotObservable,
+}
+
+impl Answer {
+    /// Returns the answer as reports print it.
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Reproduced => "reproduced",
+            Self::NotReproduced => "not reproduced",
+            Self::NotObservable => "not observable",
+        }
+    }
 }
 
 /// The answer to whether a recorded failure recurred, which opens the report.
@@ -149,7 +166,8 @@ pub fn assess(
     Some(Recurrence { answer, failure: expected.id, text, first_difference })
 }
 
-fn look_for(Expected { id, gates }: &Expected, finished: &Finished, result: &RunResult) -> (Answer, String) {
+/// Returns whether a run had the expected failure, with the evidence. Its gate must have been applied to `result`.
+pub fn look_for(Expected { id, gates }: &Expected, finished: &Finished, result: &RunResult) -> (Answer, String) {
     if id == notes::PASSED {
         return match result.status() {
             Status::Fail => (Answer::NotReproduced, "a check failed, unlike in the recorded run".to_owned()),
@@ -167,6 +185,13 @@ fn look_for(Expected { id, gates }: &Expected, finished: &Finished, result: &Run
     }
 
     let results = &finished.judgement;
+    if id == EXCEPTION {
+        return match Exception::of(results) {
+            Some(exception) => (Answer::Reproduced, format!("{id}: {}", exception.what)),
+            None => (Answer::NotReproduced, "Kafka's code threw no exception".to_owned()),
+        };
+    }
+
     let label = Invariant::label_of(id);
     let invariant = results.reports.iter().find(|report| report.law.name() == id).map(|report| &report.outcome);
     match (invariant, results.expectations.iter().find(|met| met.name == *id)) {
@@ -183,17 +208,9 @@ fn look_for(Expected { id, gates }: &Expected, finished: &Finished, result: &Run
 }
 
 impl Recurrence {
-    const fn words(&self) -> &'static str {
-        match self.answer {
-            Answer::Reproduced => "reproduced",
-            Answer::NotReproduced => "not reproduced",
-            Answer::NotObservable => "not observable",
-        }
-    }
-
     /// Returns the answer and the first difference as text.
     pub fn text(&self) -> String {
-        let mut text = format!("{}: {}\n", self.words(), self.text);
+        let mut text = format!("{}: {}\n", self.answer.words(), self.text);
         if let Some(difference) = &self.first_difference {
             text += &format!("first difference: {difference}\n");
         }
@@ -204,7 +221,7 @@ impl Recurrence {
     pub fn json(&self) -> Value {
         json!({
             "type": "reproduction",
-            "answer": self.words(),
+            "answer": self.answer.words(),
             "failure": self.failure,
             "text": self.text,
             "first_difference": self.first_difference,

@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 use faultline_analysis::impact::{Cause, CauseId};
 use faultline_analysis::timeline::many;
+use faultline_report::hosted::is_hosted;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::{Budget, Untested};
 use faultline_report::rerun::bugs;
@@ -75,7 +76,8 @@ impl Fixes {
             return Self::default();
         }
         // Real clients would have reacted differently, and the figures do not cover what a change does to guests.
-        if plan.scenario.applications.is_some() || !plan.scenario.guests.is_empty() {
+        // A rerun of Kafka's own code takes seconds.
+        if plan.scenario.applications.is_some() || !plan.scenario.guests.is_empty() || is_hosted(&plan.scenario) {
             suggest(&plan.scenario, result);
             return Self::default();
         }

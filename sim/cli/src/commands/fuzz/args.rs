@@ -13,6 +13,7 @@ use crate::options::gate::GateArgs;
 /// Arguments of `sim fuzz`.
 #[derive(Debug, Args)]
 #[command(args = super::SubjectArgs::all())]
+#[command(arg = crate::options::kafka_jars::flag())]
 pub struct FuzzArgs {
     /// The same as `--scenario`.
     #[arg(value_name = "SCENARIO", conflicts_with = "scenario")]

@@ -22,6 +22,7 @@ use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 use faultline_campaigns::fuzz::store::read_spec;
 use faultline_campaigns::fuzz::triage::Gated;
 use faultline_campaigns::fuzz::{DEFAULT_SCENARIO, MIGRATION_SCENARIO, campaign, guided, reduced, shards};
+use faultline_report::hosted::is_hosted;
 use faultline_report::result::gates::Gates;
 use faultline_report::text::command;
 use faultline_scenario::Scenario;
@@ -30,6 +31,7 @@ use faultline_scenario::expect::Expect;
 use faultline_scenario::expect::impact::guest_checks;
 use faultline_scenario::migration::{self, Blocker};
 use faultline_scenario::nearest::after_hint;
+use faultline_scenario::schedule::Schedule;
 use faultline_scenario::swarm::{Configuration, MIGRATION_PROFILE, Profile, Swarm};
 use faultline_types::defect::{Defect, System};
 
@@ -45,6 +47,7 @@ pub(crate) use self::subject::{SubjectArgs, pace_notice};
 use super::kubernetes;
 use crate::options::changes::{Changes, length};
 use crate::options::invocation::Invocation;
+use crate::options::kafka_jars::with_jars;
 use crate::options::{gate, plan};
 use crate::{Exit, Failure, campaign as threads, guests, input, output};
 
@@ -81,6 +84,7 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
         return kubernetes::print_job(job);
     }
     let jobs = threads::threads(args.jobs);
+    invocation.jars.start(&swarm.base, &Schedule::default(), jobs)?;
     let session = RefCell::new(Session::new(&args.outputs, &request, &swarm.base, time, *gates, jobs)?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
@@ -136,10 +140,11 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
         ""
     };
     let sim = command::name();
+    let checker = if is_hosted(scenario) { "run" } else { "survey" };
     match scenario.cluster_ids().map(count).sum::<usize>() {
         0 => steps,
         count => format!(
-            "{steps}\nNot checked: {} of the scenario, written for its own faults. `{sim} survey` checks them; \
+            "{steps}\nNot checked: {} of the scenario, written for its own faults. `{sim} {checker}` checks them; \
              here use --max-outage{of_kafka} or --min-availability.\n",
             faultline_analysis::timeline::many(count as u64, "expectation")
         ),
@@ -148,21 +153,22 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
 
 /// Builds the campaign that the flags ask for.
 fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates, invocation: &Invocation) -> Result<Request, Failure> {
+    let usual = invocation.jars.default_scenario(DEFAULT_SCENARIO);
     let is_migration = args.profile == MIGRATION_PROFILE;
     let (mut scenario, mut censuses) = if args.scenario().is_none() && !args.cluster.has_files(invocation) {
         guests::allow_default()?;
-        let default = if is_migration { MIGRATION_SCENARIO } else { DEFAULT_SCENARIO };
+        let default = if is_migration { MIGRATION_SCENARIO } else { usual };
         let scenario = args
             .cluster
             .apply_to_default(small(input::scenario(default)?, &[], &args.changes, invocation)?, invocation)?;
         // `--defect` comes last, because the version `fixed` disables all known bugs.
         (changed(scenario, &args.defect, &Changes::default(), invocation)?, Vec::new())
     } else if args.cluster.is_given(invocation) {
-        let chosen = args.cluster.choose(args.scenario(), DEFAULT_SCENARIO, invocation)?;
+        let chosen = args.cluster.choose(args.scenario(), usual, invocation)?;
         chosen.remarks.iter().for_each(output::print_stderr);
         (changed(chosen.scenario, &args.defect, &args.changes, invocation)?, chosen.censuses)
     } else {
-        let read = input::with_census(args.scenario().unwrap_or(DEFAULT_SCENARIO))?;
+        let read = input::with_census(args.scenario().unwrap_or(usual))?;
         (changed(read.scenario, &args.defect, &args.changes, invocation)?, read.censuses)
     };
     if args.strategy == StrategyArg::Guided && args.shard.1 > 1 {
@@ -202,6 +208,7 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates, invocation: &Invo
             .try_fold(scenario, |all, census| census.with_grouped_sites(&all))
             .map_err(Failure::Input)?;
     }
+    invocation.jars.host(&mut scenario)?;
     let census = censuses.into_iter().next().unwrap_or_else(|| Census::of(&scenario));
     let Subject { scenario, configuration, options, given_settings, implied, notice } =
         Subject::choose((args, more), profile, scenario, census, gates, invocation)?;
@@ -415,7 +422,7 @@ fn show(spec: &Spec, swarm: &Swarm) -> Result<Exit, Failure> {
     let case = Cases::new(swarm, Options::of(spec), configuration).case(spec.from);
     let mut out = output::stdout();
     writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile_word())?;
-    writeln!(out, "# Run it with `{} run FILE {}`.", command::name(), case.seeds.flags())?;
+    writeln!(out, "# Run it with `{} run FILE {}`.", command::name(), with_jars(case.seeds.flags()))?;
     write!(out, "{}", case.schedule.written_into(&case.scenario).to_yaml())?;
     Ok(Exit::Clean)
 }

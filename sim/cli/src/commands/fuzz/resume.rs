@@ -11,6 +11,7 @@ use faultline_campaigns::fuzz::store::{StoreError, read_spec, write_atomically};
 use faultline_report::diff;
 use faultline_report::recording::builds;
 use faultline_report::text::command::quoted;
+use faultline_scenario::extras::kafka_code;
 use faultline_scenario::swarm::Configuration;
 use faultline_scenario::wan::CUT_AT;
 use faultline_scenario::{Scenario, library};
@@ -52,6 +53,11 @@ impl Request {
         let Some(stored) = self.stored_with_other_scenario(directory)? else { return Ok(()) };
         let old = stored.base().map_err(Failure::Input)?;
         let new = self.spec.base().map_err(Failure::Input)?;
+        // The same command can name other classes, whose hashes are in the scenario.
+        if kafka_code(&old.cluster.kafka) != kafka_code(&new.cluster.kafka) {
+            return Ok(());
+        }
+
         let is_same_command =
             Repeat::load(directory)?.is_some_and(|repeat| repeat.without_gates() == self.repeat.without_gates());
         // The command may be missing or spelt differently, so also compare everything that flags can change.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use faultline_campaigns::fuzz::findings::Group;
 use faultline_campaigns::fuzz::report::minimal::Minimal;
 use faultline_record::shrink::Budget;
+use faultline_report::hosted::is_hosted;
 use faultline_report::text;
 
 use crate::commands::shrink;
@@ -35,7 +36,8 @@ pub(super) fn minimise(group: &Group, dir: Option<&Path>, jobs: usize) -> Result
         opened => opened?,
     };
     let runs = (MAX_EVENTS / file.record.outcome.events.max(1)).min(MAX_RUNS);
-    if runs < MIN_RUNS || !file.record.scenario.guests.is_empty() {
+    // Shrinking on Kafka's own code takes minutes, so it is left to `sim shrink`.
+    if runs < MIN_RUNS || is_hosted(&file.record.scenario) || !file.record.scenario.guests.is_empty() {
         return Ok(None);
     }
 

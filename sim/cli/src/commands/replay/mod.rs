@@ -1,5 +1,6 @@
 //! `sim replay`: repeats and verifies a recorded run.
 
+pub(crate) mod confirm;
 mod travel;
 
 use std::cell::RefCell;
@@ -10,9 +11,11 @@ use std::path::PathBuf;
 
 use clap::Args;
 use faultline_campaigns::fuzz::case::Guarded;
+use faultline_hosted::with_kafka_log;
 use faultline_record::player::{self, Divergence, Verdict};
 use faultline_record::record::{Checkpoint, Outcome};
 use faultline_record::subject::Subject;
+use faultline_report::hosted::{Code, is_hosted};
 use faultline_report::recording::ReplayFile;
 use faultline_report::recording::divergence::Comparison;
 use faultline_report::rerun::Budget;
@@ -25,16 +28,17 @@ use faultline_run::run::{Finished, Run};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::time::Instant;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use crate::input::replay_file;
 use crate::options::args::Format;
 use crate::options::invocation::Invocation;
-use crate::output::reruns;
+use crate::output::{kafka_log, reruns};
 use crate::{Exit, Failure, guests, output};
 
 /// Arguments of `sim replay`.
 #[derive(Debug, Args)]
+#[command(arg = crate::options::kafka_jars::flag())]
 pub struct ReplayArgs {
     /// Replay file, written by `--record` or by a failing run.
     pub file: PathBuf,
@@ -58,12 +62,19 @@ pub struct ReplayArgs {
 /// # Errors
 /// The file cannot be read, or the output cannot be written.
 pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit, Failure> {
-    let file = replay_file::open(&args.file)?;
+    let mut file = replay_file::open(&args.file)?;
     let mut out = io::BufWriter::new(output::report(args.format));
-    if args.format == Format::Json && (args.step || args.until.is_some() || !args.at.is_empty()) {
+    let travels = args.step || args.until.is_some() || !args.at.is_empty();
+    if args.format == Format::Json && travels {
         let what = "--format json: --at, --until and --step print text only";
         return Err(Failure::Input(what.to_owned()));
     }
+    if travels {
+        confirm::replace(&mut file, 1, invocation)?;
+    } else if let Some(exit) = confirm::report(&file, args.format, &mut out, invocation)? {
+        return Ok(exit);
+    }
+
     if args.step {
         return travel::step(&file, &mut out, invocation);
     }
@@ -75,7 +86,8 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
     }
     let budget = reruns::budget(Budget::QUICK)?;
     let subject = Guarded(Reporting { gates: file.gates, last: RefCell::default() });
-    let Ok(verdict) = player::replay(&file.record, &subject);
+    let (Ok(verdict), log) = with_kafka_log(|| player::replay(&file.record, &subject));
+    let log_file = kafka_log::save(&args.file, &log);
     let comparison = Comparison { file: &file, verdict };
     // There is no report if the run panicked.
     let mut report = subject.0.last.into_inner();
@@ -93,6 +105,9 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
         (Format::Json, _) => {
             let mut line = Map::from_iter([("type".to_owned(), "replay".into())]);
             line.extend(comparison.json());
+            if let Some(code) = Code::of(&file.record.scenario) {
+                line.extend([("kafka_code".to_owned(), json!(code)), ("kafka_log".to_owned(), json!(log_file))]);
+            }
             writeln!(out, "{}", Value::from(line))?;
         }
         (Format::Text, Some(error)) => write!(out, "{}{error}", header(&file))?,
@@ -105,6 +120,9 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
                 writeln!(out)?;
             }
             write!(out, "{}{}", header(&file), result(&comparison))?;
+            if let Some(log_file) = log_file {
+                writeln!(out, "Kafka's log     {log_file}")?;
+            }
             if let Some((finished, report)) = &report {
                 write!(out, "{}", text::timeline(&report.timeline, finished.start))?;
             }
@@ -165,7 +183,9 @@ fn result(comparison: &Comparison<'_>) -> String {
         let at = comparison.file.moment(violation.at);
         out.push_str(&format!("state then      {}\n", command(["replay", path, "--at", &at])));
         out.push_str(&format!("every event     {}\n", command(["replay", path, "--step"])));
-        out.push_str(&format!("probability     {}\n", command(["odds", path])));
+        if !is_hosted(&comparison.file.record.scenario) {
+            out.push_str(&format!("probability     {}\n", command(["odds", path])));
+        }
     }
     out
 }

@@ -67,6 +67,11 @@ pub(super) fn check(
         return if is_planned_stop(&args.flags, invocation) { Err(Failure::Input(why.to_owned())) } else { Ok(None) };
     }
 
+    if invocation.jars.given().is_some() {
+        let why = "the check before maintenance starts from a cluster's current state, which only the models can do";
+        return Err(Failure::Input(format!("--kafka-jars: {why}")));
+    }
+
     // An audit of some topics is useful, but a stop affects them all.
     if matches!(source, Source::Listing | Source::Topics) {
         for (file, text) in &args.cluster.files(&[], invocation)?.topics {

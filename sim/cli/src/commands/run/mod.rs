@@ -31,14 +31,15 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
     let gates = &invocation.gates;
     let mut out = io::BufWriter::new(output::report(args.flags.output.format));
     let named = args.scenario.as_deref();
+    let default = invocation.jars.default_scenario(DEFAULT_SCENARIO);
     let description = live.describe_reachable()?;
     let unanswered = description.as_ref().and_then(|description| description.failure().cloned());
     let chosen = match description {
         Some(description) => args.cluster.choose_described(description, live, named, invocation)?,
         None if maintenance::is_planned_stop(&args.flags, invocation) && args.cluster.has_only_topics(invocation) => {
-            args.cluster.choose_own(named, DEFAULT_SCENARIO, invocation)?
+            args.cluster.choose_own(named, default, invocation)?
         }
-        None => args.cluster.choose_with_wan(named, DEFAULT_SCENARIO, args.flags.cut.cut.is_some(), invocation)?,
+        None => args.cluster.choose_with_wan(named, default, args.flags.cut.cut.is_some(), invocation)?,
     };
     let mut chosen = chosen.with_details(args.flags.output.laws);
     let journal = args.flags.journal.as_deref();
@@ -66,8 +67,10 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
     if args.flags.output.format == Format::Text && !args.flags.output.quiet {
         advice::print_remarks(&scenario, &chosen.reported, &mut notes)?;
     }
+    invocation.jars.host(&mut scenario)?;
     let seeds = args.flags.seeds(&scenario);
     let plan = Plan::new(scenario, seeds);
+    invocation.jars.start(&plan.scenario, &plan.schedule, 1)?;
     if args.flags.check_determinism {
         out.write_all(&notes)?;
         return determinism::check(&plan, &args.flags, &mut out);

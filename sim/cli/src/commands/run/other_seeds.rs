@@ -44,7 +44,7 @@ impl OtherSeeds {
     ) -> Option<Self> {
         let is_wanted = chosen == [None, None] && !invocation.faults.is_empty();
         // Allowing a bug takes a proof for each seed.
-        let is_cheap = finished.outcome.events * 2 <= BUDGET.events && !own.gates().allows_bugs();
+        let is_cheap = finished.outcome.events * 2 <= BUDGET.events && !own.gates().allows_bugs() && own.code.is_none();
         if !is_wanted || !is_cheap || reruns.runs == 0 || !plan.scenario.guests.is_empty() {
             return None;
         }

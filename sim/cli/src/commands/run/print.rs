@@ -7,6 +7,7 @@ use clap::Args;
 use faultline_audit_core::advice::complete;
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Tee;
+use faultline_hosted::with_kafka_log;
 use faultline_record::record::Checkpoint;
 use faultline_report::json::{JsonLines, write_now, write_report};
 use faultline_report::rerun::Budget;
@@ -28,7 +29,7 @@ use crate::options::invocation::Invocation;
 use crate::options::plan::Plan;
 use crate::options::repeat::RepeatCommand;
 use crate::output::progress_line::ProgressLine;
-use crate::output::{advice, recording, reruns};
+use crate::output::{advice, kafka_log, recording, reruns};
 use crate::{Exit, Failure, guests};
 
 /// Output flags of a run.
@@ -71,7 +72,7 @@ pub(super) fn print_text(
 ) -> Result<Option<Ended>, Failure> {
     let budget = reruns::budget(Budget::QUICK)?;
     let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
-    let (mut finished, checkpoints) = finish(begin(plan, flags), &mut reporter);
+    let ((mut finished, checkpoints), log) = with_kafka_log(|| finish(begin(plan, flags), &mut reporter));
     if let Some(difference) = difference(plan, flags, &finished) {
         let seeds = plan.seeds.flags();
         write!(out, "{difference}\nWhat next\n")?;
@@ -82,6 +83,8 @@ pub(super) fn print_text(
     let mut report = RunReport::new(reporter, &finished);
     let (exit, allowance) = enforce(plan, &mut finished, &mut report.result, gates);
     let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
+    let file = kept.as_ref().ok().and_then(Option::as_deref);
+    let log_file = file.and_then(|file| kafka_log::save(file.as_ref(), &log));
     let OutputFlags { quiet, laws: verbose, .. } = flags.output;
     if !quiet || report.result.status() != Status::Pass {
         let summary = Summary::new(plan, &finished, &report.timeline);
@@ -105,11 +108,13 @@ pub(super) fn print_text(
             write!(out, "\n{notes}{}", text::short_header(&plan.scenario, plan.seeds, &plan.schedule))?;
             write!(out, "{}{}", summary.faults(&report.result), report.tables(&finished))?;
         }
-        let file = kept.as_ref().ok().and_then(Option::as_deref);
         let seeds = plan.seeds.flags();
         write!(out, "{}", text::next(&finished, &again.with(&seeds), &again.page().with(&seeds), file))?;
         if !verbose {
             write!(out, "{}", text::next_step("timeline", &again.with(&format!("{seeds} -v"))))?;
+        }
+        if let Some(log_file) = &log_file {
+            write!(out, "{}", text::next_step("Kafka's log", log_file))?;
         }
         let is_clean = finished.outcome.violation.is_none();
         if is_clean && report.result.findings().iter().any(|effect| effect.status == Status::Degraded) {
@@ -144,7 +149,7 @@ pub(super) fn print_json(
             lines.observe(seen);
         }
     };
-    let (mut finished, checkpoints) = finish(run, &mut Tee(&mut reporter, &mut print));
+    let ((mut finished, checkpoints), log) = with_kafka_log(|| finish(run, &mut Tee(&mut reporter, &mut print)));
     if let Some(difference) = difference(plan, flags, &finished) {
         lines.not_reproducible(&finished, &difference, Exit::Internal as u8);
         lines.finish()?;
@@ -154,11 +159,16 @@ pub(super) fn print_json(
     let (exit, allowance) = enforce(plan, &mut finished, &mut report.result, gates);
     let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
     let file = kept.as_ref().ok().cloned().flatten();
+    let log_file = file.as_ref().and_then(|file| kafka_log::save(file.as_ref(), &log));
     let exit = exit.with_output_errors(kept.err());
     let result = &mut report.result;
     let summary = Summary::new(plan, &finished, &report.timeline).headline(result);
-    let line =
+    let mut line =
         json!({"type": "headline", "status": result.status(), "headline": result.headline(), "summary": summary});
+    if let Some(code) = &result.code {
+        line["kafka_code"] = json!(code);
+        line["kafka_log"] = json!(log_file);
+    }
     write_now(&mut lines, &[line]);
     if let Some(allowance) = allowance {
         let line = json!({"type": "known_bugs", "allowed": allowance.bugs(), "not_allowed": allowance.refusal()});

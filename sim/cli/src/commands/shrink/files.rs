@@ -16,6 +16,7 @@ use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
 
 use super::input::ShrinkInput;
+use crate::options::kafka_jars::with_jars;
 use crate::{Failure, guests};
 
 /// Start of the first line of a shrunk scenario file.
@@ -81,8 +82,13 @@ fn head(given: &ShrinkInput, shrunk: &Shrunk, files: &Files) -> String {
     for line in TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what).lines() {
         let _ = writeln!(out, "#   {line}");
     }
-    let _ =
-        writeln!(out, "# To run it: {} run {} {}", name(), quoted([files.scenario.to_string_lossy()]), flags(shrunk));
+    let _ = writeln!(
+        out,
+        "# To run it: {} run {} {}",
+        name(),
+        quoted([files.scenario.to_string_lossy()]),
+        with_jars(flags(shrunk))
+    );
     for line in qualities(shrunk) {
         let _ = writeln!(out, "# {line}");
     }

@@ -10,6 +10,7 @@ use faultline_record::record::{Outcome, RecordedViolation};
 use faultline_record::shrink::Case;
 use faultline_record::writer::ledger;
 use faultline_report::diff;
+use faultline_report::hosted::is_hosted;
 use faultline_report::recording::ReplayFile;
 use faultline_report::recording::shrinking::when;
 use faultline_report::result::gates::{Gates, is_gate};
@@ -18,6 +19,7 @@ use faultline_scenario::{Scenario, Seeds, library};
 
 use super::ShrinkArgs;
 use crate::Failure;
+use crate::commands::replay::confirm;
 use crate::input::{self, replay_file};
 use crate::options::gate;
 use crate::options::invocation::Invocation;
@@ -40,20 +42,28 @@ pub(super) struct ShrinkInput {
 }
 
 impl ShrinkInput {
-    pub(super) fn read(args: &ShrinkArgs, gates: &Gates, invocation: &Invocation) -> Result<Self, Failure> {
+    /// Returns `None` if the failure of a replay file does not recur on the jars.
+    pub(super) fn read(args: &ShrinkArgs, gates: &Gates, invocation: &Invocation) -> Result<Option<Self>, Failure> {
+        let jobs = crate::campaign::threads(args.jobs);
         if let Some(name) = &args.scenario {
             let mut scenario = args.set.apply(input::scenario(name)?, invocation)?;
             plan::change(&mut scenario, &args.changes, invocation)?;
+            invocation.jars.host(&mut scenario)?;
             let seed = args.seed.unwrap_or_default();
             let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(seed), faults: seed };
-            return Self::new(&Plan::new(scenario, seeds), None, gates);
+            let plan = Plan::new(scenario, seeds);
+            invocation.jars.start(&plan.scenario, &plan.schedule, jobs)?;
+            return Self::new(&plan, None, gates).map(Some);
         }
         let path =
             args.file.as_deref().ok_or_else(|| Failure::Input("expected a replay file or --scenario".to_owned()))?;
         let has_changes = args.changes.is_any() || invocation.gates_change_scenario() || !args.set.set.is_empty();
         let file = replay_file::refuse_changes(replay_file::open(path)?, None, has_changes)?;
-        let file = replay_file::refuse_session(file)?;
-        Self::new(&file.plan(), Some(file), gates)
+        let mut file = replay_file::refuse_session(file)?;
+        if !confirm::replace(&mut file, jobs, invocation)? {
+            return Ok(None);
+        }
+        Self::new(&file.plan(), Some(file), gates).map(Some)
     }
 
     pub(super) fn new(plan: &Plan, file: Option<ReplayFile>, gates: &Gates) -> Result<Self, Failure> {
@@ -115,7 +125,10 @@ impl ShrinkInput {
 
     /// Returns the path of the output replay file.
     pub(super) fn out(&self, args: &ShrinkArgs) -> Result<PathBuf, Failure> {
-        let mut sibling = match &args.file {
+        // A run on Kafka's code has a file of its own, and must not replace the model's result.
+        let hosted =
+            self.file.as_ref().filter(|file| is_hosted(&file.record.scenario)).map(|file| PathBuf::from(&file.path));
+        let mut sibling = match hosted.as_ref().or(args.file.as_ref()) {
             Some(file) => file.with_extension("").into_os_string(),
             None => format!("{}-{}", self.case.scenario.name, self.case.seeds.faults).into(),
         };

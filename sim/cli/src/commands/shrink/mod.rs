@@ -42,6 +42,7 @@ use crate::{Exit, Failure, campaign, guests, output};
 /// Arguments of `sim shrink`.
 #[derive(Debug, Args)]
 #[command(args = gate::of_one_run(), args = super::bridge::flags::<ShrinkOptions>())]
+#[command(arg = crate::options::kafka_jars::flag())]
 pub struct ShrinkArgs {
     /// A replay file of a failing run.
     #[arg(required_unless_present = "scenario", conflicts_with = "scenario")]
@@ -66,10 +67,11 @@ pub struct ShrinkArgs {
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Stop after this much time. If the limit is reached, the result depends on the machine's speed, and the output
-    /// says so.
+    /// says so. With `--kafka-jars`, the default is 5m.
     #[arg(long, value_name = "SPAN", default_value = "60s", default_value_ifs([
         ("runs", ArgPredicate::IsPresent, None),
         ("real_hosts", ArgPredicate::Equals("true".into()), Some("5m")),
+        (crate::options::kafka_jars::ID, ArgPredicate::IsPresent, Some("5m")),
     ]))]
     pub budget: Option<String>,
     /// Stop after this many runs. Unlike a time limit, this gives the same result on every machine. Disables the
@@ -108,7 +110,10 @@ pub(crate) fn shrink(args: &ShrinkArgs, options: &ShrinkOptions, invocation: &In
     let gates = &invocation.gates;
     let began = Stopwatch::start();
     let budget = args.budget.as_deref().map(|text| fuzz::time_limit("--budget", text)).transpose()?;
-    let mut given = ShrinkInput::read(args, gates, invocation)?;
+    let Some(mut given) = ShrinkInput::read(args, gates, invocation)? else {
+        output::print_stderr("there is nothing to shrink");
+        return Ok(Exit::Broken);
+    };
     let out = given.out(args)?;
     let stop = campaign::interruptible()?;
     let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);

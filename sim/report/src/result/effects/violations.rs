@@ -2,6 +2,7 @@
 
 use faultline_analysis::checks::checker::CheckResults;
 pub(crate) use faultline_analysis::checks::checker::in_order;
+use faultline_analysis::checks::exception::{Exception, stated_expectations};
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_invariants::{Invariant, InvariantReport};
@@ -10,8 +11,10 @@ use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::guest::INVARIANT_PREFIX;
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::time::Instant;
 
+use crate::hosted;
 use crate::result::answer::Status;
 use crate::result::causes::label_advice;
 use crate::result::gates::is_gate;
@@ -36,7 +39,7 @@ pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> Str
             format!("{invariant} violated at {} s: {what}", moment(at, start))
         }
         None if is_gate(invariant) => what.to_owned(),
-        None if invariant == PANIC => format!("{invariant} at {} s: {what}", moment(at, start)),
+        None if [PANIC, EXCEPTION].contains(&invariant) => format!("{invariant} at {} s: {what}", moment(at, start)),
         None => format!("expectation not met: {what}"),
     }
 }
@@ -50,12 +53,18 @@ pub(crate) fn findings(finished: &Finished, topics: &TopicNames) -> Vec<Finding>
         findings.push(Finding::new(Kind::Invariant, violated(report.name, first.at, finished.start, &what)));
     }
 
+    if let Some(exception) = Exception::of(results) {
+        let place = if Exception::if_first(results).is_some() { 0 } else { findings.len() };
+        let text = violated(EXCEPTION, exception.at, finished.start, exception.what);
+        findings.insert(place, Finding::new(Kind::Invariant, text));
+    }
+
     for violation in results.guests.iter().flat_map(|guests| &guests.violations) {
         let text = violated(&violation.id, violation.at, finished.start, &violation.what);
         findings.push(Finding::new(Kind::Invariant, text));
     }
 
-    for met in results.expectations.iter().filter(|met| !met.met) {
+    for met in stated_expectations(results).filter(|met| !met.met) {
         let label = match (met.fails(), met.known) {
             (true, true) => "expectation not met",
             (true, false) => "expectation not measurable",
@@ -71,7 +80,7 @@ pub(crate) fn findings(finished: &Finished, topics: &TopicNames) -> Vec<Finding>
 pub(crate) fn name_denied(results: &CheckResults, findings: &mut [Finding]) -> Vec<StatedLimit> {
     let mut places = Vec::from_iter((0..findings.len()).filter(|index| findings[*index].kind == Kind::Expectation));
     let mut denied = Vec::new();
-    for check in &results.expectations {
+    for check in stated_expectations(results) {
         // Each unmet expectation has one finding, in the same order.
         let place = if check.met { None } else { Some(places.remove(0)) };
         let Some(kind) = Kind::ALL.iter().find(|kind| check.name.strip_prefix("checks.") == Some(kind.id())) else {
@@ -99,7 +108,8 @@ pub(crate) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
     let results = &finished.judgement;
     let mut causes = Vec::new();
     if let Some((report, violation)) = in_order(results).first() {
-        causes.push(unknown_cause(report.name, violation.at, "Known bugs are untested"));
+        let bugs = if hosted::is_hosted(scenario) { hosted::UNTESTED_BUGS } else { "Known bugs are untested" };
+        causes.push(unknown_cause(report.name, violation.at, bugs));
     }
     if let Some(guests) = &results.guests {
         causes.extend(super::guests::cause(guests, results));

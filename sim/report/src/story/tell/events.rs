@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use faultline_analysis::timeline::event::{Event, OperationEffect};
 use faultline_analysis::timeline::many;
 use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::extras::kafka_code;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::observation::{Observation, QuorumRole, ZkRole};
@@ -68,8 +69,12 @@ impl Teller<'_> {
     /// Describes a dropped expansion as forgotten. A rejected one looks the same, so the caller needs evidence that the
     /// controller accepted it.
     pub(super) fn forgotten(&self, partition: &PartitionHistory, dropped: Dropped) -> Option<Beat> {
-        // Without this bug, something else has dropped it.
-        if !self.history.scenario.defects().has(Defect::ForgottenIsrExpansion) {
+        // Without this bug, something else has dropped it. Kafka's own code has it whatever the flag says.
+        let has_bug = match kafka_code(&self.history.scenario.cluster.kafka) {
+            Some(code) if code.replication => !crate::hosted::has_patches(),
+            _ => self.history.scenario.defects().has(Defect::ForgottenIsrExpansion),
+        };
+        if !has_bug {
             return None;
         }
 

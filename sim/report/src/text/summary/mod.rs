@@ -6,6 +6,7 @@ mod mirrors;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use faultline_analysis::checks::exception::Exception;
 use faultline_analysis::impact::parts::CauseParts;
 use faultline_analysis::impact::{Cause, CauseId, Symptom, WriteStall};
 use faultline_analysis::released::{self, without_state};
@@ -16,11 +17,13 @@ use faultline_invariants::{Family, Invariant};
 use faultline_run::run::Finished;
 use faultline_types::defect::{self, Defect};
 use faultline_types::id::FaultId;
+use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::time::{Instant, Span};
 
 use super::details::{self, rows};
 use super::incidents::{self, Incident};
 use super::numbers;
+use crate::hosted::{self, Code};
 use crate::plan::Plan;
 use crate::rerun::allowance::LOSSES_BY_SETTINGS;
 use crate::result::answer::{MAX_PASSING_OUTAGE, Status};
@@ -75,6 +78,15 @@ impl<'a> Summary<'a> {
 
     /// Formats the headline without the status.
     pub(crate) fn consequence(&self, result: &RunResult) -> String {
+        if let Some(exception) = Exception::if_first(&self.finished.judgement) {
+            let (faults, what) = (self.preceding(exception.at), exception.what.trim_end_matches('.'));
+            return result
+                .scorecard()
+                .more
+                .marks
+                .before(&format!("Kafka's code failed{faults}. {what} ({EXCEPTION})."));
+        }
+
         let lead = self.lead(result);
         let text = match violations::in_order(&self.finished.judgement).first() {
             Some((report, violation)) => {
@@ -116,6 +128,7 @@ impl<'a> Summary<'a> {
     /// Formats the headline and the further consequences, none of which needs a rerun.
     pub fn opening(&self, result: &RunResult) -> String {
         let mut out = self.headline(result) + "\n";
+        rows(&mut out, "Exception", hosted::stack_trace(&self.finished.judgement));
         let covered = self.lead(result).covers;
 
         // The headline has the first violation, and may have a missed limit.
@@ -284,6 +297,7 @@ impl<'a> Summary<'a> {
             tested => result.first_fix.clone().or(tested),
         };
         rows(&mut out, "Fix", fix);
+        rows(&mut out, "Code", result.code.iter().flat_map(Code::lines));
         out + &applications::text(&result.impact, false)
     }
 
@@ -315,6 +329,10 @@ impl<'a> Summary<'a> {
     /// else. Then come a violation, a completed failover, and the worst finding.
     fn lead(&self, result: &RunResult) -> Lead {
         let first = &result.findings()[0];
+        if Exception::if_first(&self.finished.judgement).is_some() {
+            return Lead { clause: first.text.clone(), covers: vec![first.kind], symptom: Some(Symptom::Violation) };
+        }
+
         let violation = violations::in_order(&self.finished.judgement).first().map(|(report, _)| report.law);
         let of_violation = if violation.is_some() { vec![Kind::Invariant] } else { Vec::new() };
         let failed = failed_symptom(result).filter(|symptom| *symptom != Symptom::LostRecords);
@@ -382,6 +400,11 @@ impl<'a> Summary<'a> {
 
     /// Returns the cause of the headline.
     pub(crate) fn cause(&self, result: &RunResult) -> Option<Cause> {
+        // Its stack trace explains an exception, and the cause of a stall does not.
+        if Exception::if_first(&self.finished.judgement).is_some() {
+            return None;
+        }
+
         let lead = self.lead(result);
         if lead.symptom == Some(Symptom::LostRecords) {
             return failure::main_cause(Symptom::LostRecords, result).cloned();

@@ -1,0 +1,72 @@
+//! An exception that escaped Kafka's own code (`--kafka-jars`).
+//!
+//! The released [`CheckResults`] has no field for it, and `Invariant` no variant. It is therefore stored as an unmet
+//! expectation, which [`CheckResults::violations`] lists with the violations.
+
+use faultline_scenario::expect::Severity;
+use faultline_types::guest::Report;
+use faultline_types::kafka::hosted::EXCEPTION;
+use faultline_types::time::Instant;
+
+use super::checker::CheckResults;
+use super::expectations::Met;
+
+/// The property that an exception violates.
+pub const DESCRIPTION: &str = "Kafka's code throws no exception that would stop a server";
+
+/// The first exception of a run.
+#[derive(Clone, Copy, Debug)]
+pub struct Exception<'a> {
+    /// The time at which it was thrown.
+    pub at: Instant,
+    /// The server, and the first line of the stack trace.
+    pub what: &'a str,
+    /// The whole stack trace.
+    pub trace: &'a str,
+}
+
+impl<'a> Exception<'a> {
+    /// Returns the exception among a run's results.
+    pub fn of(results: &'a CheckResults) -> Option<Self> {
+        let stored = results.expectations.iter().find(|met| met.name == EXCEPTION)?;
+        let (what, trace) = stored.what.split_once('\n')?;
+        Some(Self { at: stored.since?, what, trace })
+    }
+
+    /// Returns the exception unless an invariant was violated before it.
+    pub fn if_first(results: &'a CheckResults) -> Option<Self> {
+        Self::of(results).filter(|exception| results.violations().all(|(_, at, _)| at >= exception.at))
+    }
+}
+
+/// Iterates over the results of the expectations that the scenario states.
+pub fn stated_expectations(results: &CheckResults) -> impl Iterator<Item = &Met> {
+    results.expectations.iter().filter(|met| met.name != EXCEPTION)
+}
+
+/// Returns the stack trace in a report of an exception.
+pub fn trace(report: &Report) -> Option<&str> {
+    match report {
+        Report::Violation { name, detail } if &**name == EXCEPTION => Some(detail.0.trim()),
+        _ => None,
+    }
+}
+
+/// Describes an exception in one line.
+pub fn describe(server: &str, trace: &str) -> String {
+    format!("{server} threw {}", trace.lines().next().unwrap_or("an exception"))
+}
+
+/// Returns the stored form of an exception.
+pub(super) fn store(server: &str, at: Instant, trace: &str) -> Met {
+    Met {
+        name: EXCEPTION.to_owned(),
+        met: false,
+        what: format!("{}\n{trace}", describe(server, trace)),
+        expected: DESCRIPTION.to_owned(),
+        known: true,
+        severity: Severity::Critical,
+        since: Some(at),
+        check: None,
+    }
+}

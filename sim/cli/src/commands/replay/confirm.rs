@@ -1,0 +1,267 @@
+//! Tries the schedule of a replay file on other code than recorded it: Kafka's instead of the models, or other jars.
+//!
+//! Other code has other timing, so the recorded seed means little and several are tried. The answers, and the rule that
+//! matches a failure, are those of `sim bridge run`.
+
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use faultline_analysis::timeline::many;
+use faultline_audit_core::advice::suggest;
+use faultline_bridge::observe::notes::PASSED;
+use faultline_hosted::{Jars, RELEASE, with_kafka_log};
+use faultline_record::record::{Checkpoint, Record};
+use faultline_report::plan::Plan;
+use faultline_report::recording::ReplayFile;
+use faultline_report::result::outcome::{Reporter, RunReport};
+use faultline_report::text::command::command;
+use faultline_report::text::summary::Summary;
+use faultline_report::{hosted, text};
+use faultline_run::guard::PANIC;
+use faultline_run::run::{Finished, Run};
+use faultline_scenario::Seeds;
+use faultline_scenario::extras::kafka_code;
+use faultline_types::kafka::hosted::EXCEPTION;
+use faultline_validation::bridge::recurrence::{Answer, Expected, look_for};
+use serde_json::json;
+
+use crate::commands::run::print;
+use crate::options::args::Format;
+use crate::options::invocation::Invocation;
+use crate::options::kafka_jars::absent_bugs;
+use crate::output::kafka_log;
+use crate::{Exit, Failure, output};
+
+/// Number of seeds to try. A fault that must hit the leader among three brokers misses in all of them 4 % of the time.
+const SEEDS: u64 = 8;
+
+/// Prepares the jars, tries all seeds and prints the answer. Returns `None` if the file can be replayed as it is.
+pub(super) fn report(
+    file: &ReplayFile,
+    format: Format,
+    out: &mut impl Write,
+    invocation: &Invocation,
+) -> Result<Option<Exit>, Failure> {
+    let Some(plan) = prepare(file, 1, invocation)? else { return Ok(None) };
+    let mut trial = Trial::run(file, &plan, invocation, |_| false);
+    let saved = trial.save(file);
+    let path = saved.as_ref().ok().map(|saved| saved.path.as_str());
+    let log_file = path.and_then(|path| kafka_log::save(path.as_ref(), &trial.shown.log));
+    suggest(&plan.scenario, &mut trial.shown.report.result);
+
+    let Attempt { plan, finished, report: RunReport { result, timeline, .. }, .. } = &trial.shown;
+    if format == Format::Json {
+        let line = json!({
+            "type": "reproduction",
+            "answer": trial.shown.answer.words(),
+            "failure": trial.failure,
+            "text": trial.shown.evidence,
+            "first_difference": null,
+            "reproduced": trial.reproduced,
+            "seeds": trial.tried,
+            "differing_files": trial.differing,
+            "violation": trial.shown.violation(),
+            "replay": path,
+            "kafka_code": result.code,
+            "kafka_log": log_file,
+        });
+        writeln!(out, "{line}")?;
+    } else {
+        let summary = Summary::new(plan, finished, timeline);
+        writeln!(out, "{}", trial.text())?;
+        writeln!(out, "{}{}{}", summary.opening(result), summary.why(result), summary.closing(result))?;
+        write!(out, "{}{}", text::short_header(&plan.scenario, plan.seeds, &plan.schedule), summary.faults(result))?;
+        if let Some(path) = path {
+            let (again, page) = (command(["replay", path]), command(["report", path]));
+            write!(out, "{}", text::next(finished, &again, &page, Some(path)))?;
+        }
+        if let Some(log_file) = log_file {
+            write!(out, "{}", text::next_step("Kafka's log", &log_file))?;
+        }
+    }
+    out.flush()?;
+
+    let exit = if trial.shown.violation().is_some() { Exit::Broken } else { Exit::Clean };
+    Ok(Some(exit.with_output_errors(saved.err())))
+}
+
+/// Prepares the jars, and replaces a recording of other code with the first run that reproduces it. If its failure does
+/// not recur, another run replaces it and the result is false. The answer goes to standard error.
+pub(crate) fn replace(file: &mut ReplayFile, jobs: usize, invocation: &Invocation) -> Result<bool, Failure> {
+    let Some(plan) = prepare(file, jobs, invocation)? else { return Ok(true) };
+    let trial = Trial::run(file, &plan, invocation, |attempt| attempt.is_exact);
+    *file = trial.save(file)?;
+    kafka_log::save(file.path.as_ref(), &trial.shown.log);
+    output::print_stderr(format_args!("{}recorded in {}", trial.text(), file.path));
+    Ok(trial.reproduced > 0 || trial.failure == PASSED)
+}
+
+/// Prepares the jars, if there are any. Returns the recorded run on them, unless they recorded it.
+fn prepare(file: &ReplayFile, jobs: usize, invocation: &Invocation) -> Result<Option<Plan>, Failure> {
+    let Some(jars) = invocation.jars.given() else { return Ok(None) };
+    let mut plan = file.plan();
+    if hosted::is_hosted(&plan.scenario) && differing_files(file, jars).is_empty() {
+        invocation.jars.start(&plan.scenario, &plan.schedule, jobs)?;
+        return Ok(None);
+    }
+    if file.record.outcome.violation.as_ref().is_some_and(|violation| violation.law == PANIC) {
+        return Err(Failure::Input(format!("{}: it records a panic of Faultline, not a failure of Kafka", file.path)));
+    }
+
+    let scenario = Arc::make_mut(&mut plan.scenario);
+    // The schedule has been generated already.
+    scenario.chaos = None;
+    invocation.jars.host(scenario)?;
+    faultline_scenario::hosted::check(scenario, &plan.schedule).map_err(|why| {
+        let remedy =
+            "A replay file cannot be changed, but `sim shrink` without the jars writes a scenario file that can.";
+        Failure::Input(format!("{}: {why}\n{remedy}", file.path))
+    })?;
+    for bug in absent_bugs(scenario) {
+        output::print_stderr(format_args!("note: the recording has the known bug {bug}, which Kafka {RELEASE} lacks"));
+        scenario.cluster.kafka.defects = scenario.cluster.kafka.defects.without(bug);
+    }
+    invocation.jars.start(scenario, &plan.schedule, jobs)?;
+    Ok(Some(plan))
+}
+
+/// Names the jars and classes that were added, removed or changed since a hosted recording.
+fn differing_files(file: &ReplayFile, jars: &Jars) -> Vec<String> {
+    let Some(recorded) = kafka_code(&file.record.scenario.cluster.kafka) else { return Vec::new() };
+    let names = BTreeSet::from_iter(recorded.jars.keys().chain(jars.hashes.keys()));
+    names.into_iter().filter(|name| recorded.jars.get(*name) != jars.hashes.get(*name)).cloned().collect()
+}
+
+/// The runs of one schedule with several seeds.
+struct Trial {
+    /// The id of the recorded failure, or [`PASSED`].
+    failure: String,
+    differing: Vec<String>,
+    tried: u64,
+    reproduced: u64,
+    /// The first of the runs with the highest [`Attempt::rank`]. Its answer is that of the trial.
+    shown: Attempt,
+}
+
+impl Trial {
+    fn run(file: &ReplayFile, plan: &Plan, invocation: &Invocation, is_enough: fn(&Attempt) -> bool) -> Self {
+        let id = file.record.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
+        let expected = Expected { id: id.to_owned(), gates: file.gates };
+        let mut shown = Attempt::new(plan, &expected);
+        let mut tried = 1;
+        let mut reproduced = u64::from(shown.answer == Answer::Reproduced);
+
+        while tried < SEEDS && !is_enough(&shown) {
+            // The warm-up decides which servers lead, so its seed varies too.
+            let [start_up, faults] = [plan.seeds.start_up, plan.seeds.faults].map(|seed| seed.wrapping_add(tried));
+            let attempt = Attempt::new(&Plan { seeds: Seeds { start_up, faults }, ..plan.clone() }, &expected);
+            tried += 1;
+            reproduced += u64::from(attempt.answer == Answer::Reproduced);
+            if attempt.rank() > shown.rank() {
+                shown = attempt;
+            }
+        }
+
+        let differing = invocation.jars.given().map(|jars| differing_files(file, jars)).unwrap_or_default();
+        Self { failure: expected.id, differing, tried, reproduced, shown }
+    }
+
+    fn text(&self) -> String {
+        let Self { shown, reproduced, .. } = self;
+        let (answer, seeds) = (shown.answer.words(), many(self.tried, "seed"));
+        let mut text = format!("{answer}: {}\n", shown.evidence);
+        text += &format!("{reproduced} of {seeds} had the recorded result on Kafka's code.\n");
+        if !self.differing.is_empty() {
+            text += &format!("These files differ from the recording's: {}.\n", hosted::files(&self.differing));
+        }
+        if let Some(other) = shown.violation().filter(|_| !shown.is_exact) {
+            text += &format!("Seed {} has another failure: {other}.\n", shown.plan.seeds);
+        }
+        text
+    }
+
+    /// Writes the shown run to a replay file in the working directory.
+    fn save(&self, original: &ReplayFile) -> Result<ReplayFile, Failure> {
+        let record = self.shown.plan.record(&self.shown.finished, self.shown.checkpoints.clone());
+        let path = free_name(Path::new(&original.path), &record);
+        faultline_record::file::write(&path, &record)
+            .map_err(|error| Failure::Input(format!("the replay file was not saved: {error}")))?;
+        Ok(ReplayFile { path: path.display().to_string(), record, origin: None, gates: original.gates })
+    }
+}
+
+/// Returns `NAME.hosted.flt`, with a number if that holds another run. The test of a patch must not replace a failure.
+fn free_name(original: &Path, record: &Record) -> PathBuf {
+    let stem = original.file_stem().unwrap_or_default().to_string_lossy();
+    let stem = stem.trim_end_matches(".hosted");
+    let is_same = |old: Record| {
+        old.outcome == record.outcome
+            && kafka_code(&old.scenario.cluster.kafka) == kafka_code(&record.scenario.cluster.kafka)
+    };
+
+    let mut path = PathBuf::from(format!("{stem}.hosted.flt"));
+    let mut number = 1;
+    while path.is_file() && !faultline_record::file::read(&path).is_ok_and(is_same) {
+        number += 1;
+        path = format!("{stem}.hosted-{number}.flt").into();
+    }
+    path
+}
+
+/// The run of one seed.
+struct Attempt {
+    plan: Plan,
+    finished: Finished,
+    checkpoints: Vec<Checkpoint>,
+    report: RunReport,
+    log: String,
+    answer: Answer,
+    evidence: String,
+    /// Whether it has the recorded result, and no other failure before it.
+    is_exact: bool,
+}
+
+impl Attempt {
+    fn new(plan: &Plan, expected: &Expected) -> Self {
+        let first = Self::finish(plan.begin(), plan, expected);
+        // The loss of a server that threw could cause the recorded failure by itself, which would confirm nothing.
+        if first.violation() == Some(EXCEPTION) && ![EXCEPTION, PASSED].contains(&expected.id.as_str()) {
+            let evidence = format!("Kafka's code threw an exception first, so {} was not tested", expected.id);
+            return Self { answer: Answer::NotObservable, evidence, ..first };
+        }
+
+        // Another violation has stopped the run. Real hosts would go on, and might yet show the recorded one.
+        if first.answer != Answer::Reproduced && first.finished.judgement.ended_early && expected.id != PASSED {
+            return Self::finish(plan.begin().beyond_violations(), plan, expected);
+        }
+        first
+    }
+
+    fn finish(run: Run, plan: &Plan, expected: &Expected) -> Self {
+        let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
+        let ((mut finished, checkpoints), log) = with_kafka_log(|| print::finish(run, &mut reporter));
+        let mut report = RunReport::new(reporter, &finished);
+        report.result.apply(&expected.gates, &mut finished);
+
+        let (answer, evidence) = look_for(expected, &finished, &report.result);
+        let first = finished.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
+        let is_exact = answer == Answer::Reproduced && first == expected.id;
+        Self { plan: plan.clone(), finished, checkpoints, report, log, answer, evidence, is_exact }
+    }
+
+    fn violation(&self) -> Option<&str> {
+        self.finished.outcome.violation.as_ref().map(|violation| violation.law.as_str())
+    }
+
+    /// Orders the runs by how much they show. No passing seed hides a failing one.
+    fn rank(&self) -> [bool; 4] {
+        [
+            self.violation().is_some(),
+            self.answer == Answer::Reproduced,
+            self.is_exact,
+            self.answer != Answer::NotObservable,
+        ]
+    }
+}

@@ -1,0 +1,134 @@
+//! The parts of a report that concern Kafka's own code (`--kafka-jars`).
+
+use std::sync::OnceLock;
+
+use faultline_analysis::checks::checker::CheckResults;
+use faultline_analysis::checks::exception::Exception;
+use faultline_scenario::Scenario;
+use faultline_scenario::extras::kafka_code;
+use faultline_scenario::not_simulated::first_few;
+use serde::Serialize;
+
+/// The option that names the jars.
+pub const FLAG: &str = "--kafka-jars";
+/// The commands that take it.
+pub const COMMANDS: [&str; 6] = ["run", "fuzz", "replay", "shrink", "explain", "report"];
+
+/// The clause that replaces the attribution of a violation to known bugs.
+pub(crate) const UNTESTED_BUGS: &str = "Known bugs are untested, as Kafka's code has no bug flags";
+
+/// The jars as the user gave them. A scenario has only their hashes.
+#[derive(Debug)]
+pub struct GivenJars {
+    /// The values of [`FLAG`].
+    pub paths: Vec<String>,
+    /// Kafka's version.
+    pub version: String,
+    /// The files that precede Kafka's jars.
+    pub patches: Vec<String>,
+}
+
+/// A process can run only one set of jars.
+static GIVEN: OnceLock<GivenJars> = OnceLock::new();
+
+impl GivenJars {
+    /// Makes the reports of this process name these jars.
+    pub fn declare(self) {
+        GIVEN.get_or_init(|| self);
+    }
+}
+
+/// Returns the words that give another command the same jars; none if there are no jars.
+pub fn flags() -> Vec<&'static str> {
+    GIVEN.get().into_iter().flat_map(|given| &given.paths).flat_map(|path| [FLAG, path]).collect()
+}
+
+/// Returns whether any classes precede Kafka's own.
+pub(crate) fn has_patches() -> bool {
+    GIVEN.get().is_some_and(|given| !given.patches.is_empty())
+}
+
+/// Returns whether any part of the scenario runs Kafka's own code.
+pub fn is_hosted(scenario: &Scenario) -> bool {
+    let mut clusters = [&scenario.cluster].into_iter().chain(scenario.others.iter().map(|other| &other.cluster));
+    clusters.any(|cluster| kafka_code(&cluster.kafka).is_some())
+}
+
+/// Checks that this process has jars if the scenario needs them.
+///
+/// # Errors
+/// It has none.
+pub fn require_jars(scenario: &Scenario) -> Result<(), String> {
+    if !is_hosted(scenario) || GIVEN.get().is_some() {
+        return Ok(());
+    }
+    Err(format!(
+        "{} runs Kafka's own code (`kafka_code`), so it needs {FLAG} DIR, which these commands of `sim` take: {}",
+        scenario.name,
+        COMMANDS.join(", ")
+    ))
+}
+
+/// The division of a run into Kafka's code and models.
+#[derive(Clone, Debug, Serialize)]
+pub struct Code {
+    version: String,
+    patches: Vec<String>,
+    controllers: bool,
+    replication: bool,
+    not_checked: Vec<&'static str>,
+}
+
+impl Code {
+    /// Returns `None` if the scenario has only models.
+    pub fn of(scenario: &Scenario) -> Option<Self> {
+        let kafka = &scenario.cluster.kafka;
+        let code = kafka_code(kafka)?;
+        let mut not_checked = vec!["disk space"];
+        if code.replication {
+            not_checked.extend(["the duration of log recovery", "a broker's liveness after its clock steps back"]);
+        }
+        Some(Self {
+            version: GIVEN.get().map_or(&kafka.version, |given| &given.version).clone(),
+            patches: GIVEN.get().map(|given| given.patches.clone()).unwrap_or_default(),
+            controllers: code.controllers,
+            replication: code.replication,
+            not_checked,
+        })
+    }
+
+    /// Returns the lines of the first block.
+    pub fn lines(&self) -> Vec<String> {
+        const CONTROLLERS: &str = "the controllers (Raft client, metadata log, network client, QuorumController)";
+        const REPLICATION: &str = "replication (ReplicaManager, logs, fetchers)";
+        const REST: &str = "the rest of each broker, the coordinators with their topics, and the clients";
+        let (hosted, models) = match (self.controllers, self.replication) {
+            (true, true) => (format!("{CONTROLLERS} and {REPLICATION}"), REST.to_owned()),
+            (true, false) => (CONTROLLERS.to_owned(), "the brokers and the clients".to_owned()),
+            (false, _) => (REPLICATION.to_owned(), format!("the controllers, {REST}")),
+        };
+
+        let mut lines = vec![format!("Kafka {} ran {hosted}.", self.version)];
+        if !self.patches.is_empty() {
+            lines.push(format!("Patched: {}.", files(&self.patches)));
+        }
+        lines.push(format!("Models ran {models}."));
+        lines.push(format!("Not checked: {}.", self.not_checked.join("; ")));
+        lines
+    }
+}
+
+/// Lists the first few jars and classes. An inner class counts as part of its outer class.
+pub fn files(names: &[String]) -> String {
+    let outer =
+        |name: &String| name.split_once('$').map_or_else(|| name.clone(), |(outer, _)| format!("{outer}.class"));
+    let mut names = Vec::from_iter(names.iter().map(outer));
+    names.dedup();
+    first_few(&names)
+}
+
+/// Returns the lines of the stack trace of a run's exception; none if it has none.
+pub(crate) fn stack_trace(results: &CheckResults) -> Vec<String> {
+    let lines = Exception::of(results).into_iter().flat_map(|exception| exception.trace.lines());
+    lines.map(|line| line.replace('\t', "  ")).collect()
+}
