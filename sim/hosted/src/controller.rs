@@ -45,8 +45,17 @@ enum Effect {
     Fetched(u64, Fetched),
     /// An fsync of this many bytes.
     Fsync(u64),
-    Commit { high_watermark: u64, epoch: i32, leads: bool, batches: Vec<MetadataBatch> },
-    Status { voters: Voters, leader_epoch: Option<i32>, has_caught_up: bool },
+    Commit {
+        high_watermark: u64,
+        epoch: i32,
+        leads: bool,
+        batches: Vec<MetadataBatch>,
+    },
+    Status {
+        voters: Voters,
+        leader_epoch: Option<i32>,
+        has_caught_up: bool,
+    },
     Observe(Observation),
     Exit,
 }
@@ -147,7 +156,10 @@ impl Controller {
             Input::Message { conn, message: Message::Guest(Packet::Data { bytes, .. }) } => {
                 ("received", json!([state.socket(conn)?, BASE64_STANDARD.encode(bytes)]))
             }
-            Input::Message { conn, message: Message::Kafka(Frame { correlation, body: Body::Request(request), .. }) } => {
+            Input::Message {
+                conn,
+                message: Message::Kafka(Frame { correlation, body: Body::Request(request), .. }),
+            } => {
                 let origin = Origin { conn, correlation };
                 if matches!(request, Request::ApiVersions) {
                     respond(ctx, origin, Response::ApiVersions);
@@ -224,7 +236,11 @@ impl State {
                 ctx.observe(Observation::QuorumHighWatermark { value, epoch, leads, batches: led });
                 for batch in batches {
                     let records = Arc::clone(&batch.records);
-                    ctx.observe(Observation::MetadataCommitted { base_offset: batch.base_offset, epoch: batch.epoch, records });
+                    ctx.observe(Observation::MetadataCommitted {
+                        base_offset: batch.base_offset,
+                        epoch: batch.epoch,
+                        records,
+                    });
                 }
             }
             Effect::Status { voters, leader_epoch, has_caught_up } => {

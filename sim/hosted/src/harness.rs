@@ -115,7 +115,9 @@ fn run(command: &mut Command, scratch: &mut Scratch, timeout: Duration) -> Resul
 
     let (sender, receiver) = mpsc::channel();
     std::thread::Builder::new().spawn(move || sender.send(child.wait_with_output()))?;
-    let Ok(output) = receiver.recv_timeout(timeout) else { bail!("`{name}` did not finish in {} s", timeout.as_secs()) };
+    let Ok(output) = receiver.recv_timeout(timeout) else {
+        bail!("`{name}` did not finish in {} s", timeout.as_secs())
+    };
     let output = output?;
     scratch.forget_process()?;
 

@@ -18,7 +18,8 @@ const LAYOUTS: [&[&str]; 3] = [
 ];
 
 /// Endings of the jars that a build makes, but a server does not load.
-const UNUSED: [&str; 6] = ["-test.jar", "-test-fixtures.jar", "-sources.jar", "-javadoc.jar", "-scaladoc.jar", "-all.jar"];
+const UNUSED: [&str; 6] =
+    ["-test.jar", "-test-fixtures.jar", "-sources.jar", "-javadoc.jar", "-scaladoc.jar", "-all.jar"];
 
 /// Beginnings of the jars that must be there, all of one release.
 const REQUIRED: [&str; 5] = ["kafka_2.13-", "kafka-clients-", "kafka-raft-", "kafka-metadata-", "kafka-storage-"];
@@ -48,7 +49,9 @@ impl Jars {
 
         for prefix in REQUIRED.into_iter().rev() {
             let Some(version) = jars.class_path.iter().find_map(|jar| version_of(jar, prefix)) else {
-                bail!("--kafka-jars lacks {prefix}{RELEASE}.*.jar; also give it the `libs` directory of Kafka {RELEASE}");
+                bail!(
+                    "--kafka-jars lacks {prefix}{RELEASE}.*.jar; also give it the `libs` directory of Kafka {RELEASE}"
+                );
             };
             jars.version = version.to_owned();
         }
@@ -95,7 +98,10 @@ impl Jars {
         for jar in jars {
             for version in REQUIRED.iter().filter_map(|prefix| version_of(&jar, prefix)) {
                 let is_supported = version.starts_with(&format!("{RELEASE}."));
-                ensure!(is_supported, "has Kafka {version}, but only the classes of Kafka {RELEASE} can run in a simulation");
+                ensure!(
+                    is_supported,
+                    "has Kafka {version}, but only the classes of Kafka {RELEASE} can run in a simulation"
+                );
             }
             if !has_server || name_of(&jar).starts_with("kafka") {
                 self.identify(name_of(&jar).to_owned(), &jar)?;
@@ -194,6 +200,8 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         assert!(refusal(&[release(root.path(), "", "4.40.0")]).contains("has Kafka 4.40.0"));
         create(root.path().join("fix.jar"), "<html>");
-        assert!(refusal(&[root.path().join("fix.jar"), release(root.path(), "", "4.4.0")]).contains("fix.jar is damaged"));
+        assert!(
+            refusal(&[root.path().join("fix.jar"), release(root.path(), "", "4.4.0")]).contains("fix.jar is damaged")
+        );
     }
 }

@@ -8,6 +8,7 @@ use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
+use crate::hosted::code_of;
 use crate::mirror::Mirror;
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
@@ -58,15 +59,15 @@ const WAITS_PER_TIMEOUT: u32 = 3;
 /// Stretched interval between the no-op records of an idle metadata log, in milliseconds.
 const NO_OP_INTERVAL_MS: u32 = 5_000;
 
-/// Returns whether a configuration has a light load.
-pub(super) fn is_light(config_number: u64) -> bool {
-    !Random::new(config_number, Purpose::World, STREAM).chance(1, FULL_LOAD)
+/// Returns whether a configuration has a light load. On Kafka's own code all do, since an event costs far more there.
+pub(super) fn is_light(scenario: &Scenario, config_number: u64) -> bool {
+    code_of(scenario).is_some() || !Random::new(config_number, Purpose::World, STREAM).chance(1, FULL_LOAD)
 }
 
 /// Leaves out most idle traffic of most light configurations. Their faults are dense enough to keep the bursts going.
 /// Steady records and bursts together stay within `max_rate` records per second.
 pub(super) fn thin_out(scenario: &mut Scenario, config_number: u64, max_rate: u32) {
-    if Random::new(config_number, Purpose::World, named("idle traffic")).chance(1, 8) {
+    if Random::new(config_number, Purpose::World, named("idle traffic")).chance(1, 8) && code_of(scenario).is_none() {
         return;
     }
     scenario.limit_topics(scenario.workload.topics, THIN_PARTITIONS);
@@ -153,7 +154,7 @@ pub fn stretch_idle_polls(scenario: &mut Scenario) {
 /// Lightens the load of most configurations. The number of partitions and the rates never exceed the scenario's.
 pub(super) fn generate(scenario: &Scenario, config_number: u64) -> Scenario {
     let mut random = Random::new(config_number, Purpose::World, STREAM);
-    if random.chance(1, FULL_LOAD) {
+    if random.chance(1, FULL_LOAD) && code_of(scenario).is_none() {
         return scenario.clone();
     }
     let partitions = *random.pick(&PARTITIONS);

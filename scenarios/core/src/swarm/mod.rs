@@ -244,10 +244,10 @@ impl Swarm {
         if has_applications {
             applications::generate(&mut scenario, config_number);
         }
-        if self.is_harsh() && load::is_light(config_number) {
+        if self.is_harsh() && load::is_light(&self.base, config_number) {
             conditions::generate(&mut scenario, config_number);
             load::thin_out(&mut scenario, config_number, self.base.workload.records_per_second);
-        } else if self.configuration == Configuration::Varied && load::is_light(config_number) {
+        } else if self.configuration == Configuration::Varied && load::is_light(&self.base, config_number) {
             load::thin_out_long_runs(&mut scenario, config_number);
         }
         if self.configuration.is_generated() {

@@ -15,6 +15,8 @@ use faultline_report::hosted::require_jars;
 use faultline_report::recording::builds;
 use faultline_report::result::gates::Gates;
 use faultline_report::text::command::quoted;
+use faultline_scenario::extras::kafka_code;
+use faultline_scenario::schedule::Schedule;
 
 use super::fuzz::args::Outputs;
 use super::fuzz::origin::Origin;
@@ -30,6 +32,7 @@ use crate::{Exit, Failure, campaign as threads};
 #[derive(Debug, Args)]
 #[command(mut_arg("out", |out| out.required(true).help("Store the combined campaign in this directory")))]
 #[command(after_help = "The gates that the shards ran with apply, unless you pass others.")]
+#[command(arg = crate::options::kafka_jars::flag())]
 pub struct MergeArgs {
     /// The `--out` directories of all shards of one `sim fuzz` or `sim survey` campaign, in any order.
     #[arg(value_name = "DIR", required = true)]
@@ -56,6 +59,11 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     // The report suggests commands of this executable.
     faultline_run::guests::check(&base).map_err(Failure::Input)?;
     require_jars(&base).map_err(Failure::Input)?;
+    // A merge runs failures again.
+    if kafka_code(&base.cluster.kafka).map(|code| &code.jars) != invocation.jars.given().map(|jars| &jars.hashes) {
+        return Err(Failure::Input("--kafka-jars: the shards did not run on these jars".to_owned()));
+    }
+    invocation.jars.start(&base, &Schedule::default(), threads::threads(0))?;
     gate::check(gates, &base)?;
     let (repeat, limits) = command(&shards, out, *gates, invocation)?;
     let limits = Options::of(&spec).add_gates(limits);

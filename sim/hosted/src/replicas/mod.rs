@@ -125,7 +125,11 @@ impl State {
             Effect::CloseFetcher(id) => self.fetchers.close(ctx, id),
             Effect::AlterPartition { broker, broker_epoch, partitions } => {
                 let partitions = partitions.into_iter().map(Into::into).collect();
-                self.actions.push_back(BrokerAction::AlterPartition(AlterPartitionRequest { broker, broker_epoch, partitions }));
+                self.actions.push_back(BrokerAction::AlterPartition(AlterPartitionRequest {
+                    broker,
+                    broker_epoch,
+                    partitions,
+                }));
             }
             Effect::Fsync => ctx.fsync(FSYNC),
             Effect::Gauge(metric, value) => self.actions.push_back(BrokerAction::Gauge(metric, value)),
@@ -244,7 +248,15 @@ impl HostedReplicas for Replicas {
         let is_flushing = false;
         match self.machine.inspect(&partition) {
             Some(Wait::Leader { epoch, high_watermark, in_sync, awaited, is_changing_isr }) => {
-                Replica::Leader(Leader { epoch, high_watermark, in_sync, awaited, is_changing_isr, writes_isr: false, is_flushing })
+                Replica::Leader(Leader {
+                    epoch,
+                    high_watermark,
+                    in_sync,
+                    awaited,
+                    is_changing_isr,
+                    writes_isr: false,
+                    is_flushing,
+                })
             }
             Some(Wait::Follower { epoch, is_backing_off }) => Replica::Follower { epoch, is_flushing, is_backing_off },
             None => Replica::Idle,
@@ -254,7 +266,8 @@ impl HostedReplicas for Replicas {
     fn delayed_produce(&self, is_clients: &dyn Fn(ConnId) -> bool) -> Option<TopicPartition> {
         let requests = self.state.requests.iter().filter(|(conn, _)| is_clients(**conn));
         let mut written = requests.flat_map(|(_, (_, written))| written).copied();
-        let awaits_follower = |id: &TopicPartition| matches!(self.wait(*id), Replica::Leader(leader) if !leader.awaited.is_empty());
+        let awaits_follower =
+            |id: &TopicPartition| matches!(self.wait(*id), Replica::Leader(leader) if !leader.awaited.is_empty());
         written.clone().find(awaits_follower).or(written.next())
     }
 

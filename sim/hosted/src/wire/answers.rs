@@ -60,7 +60,9 @@ pub(crate) fn response(request: &Request, answer: &Value) -> Option<Response> {
 
 fn admin_response(request: &AdminRequest, answer: &Value) -> Option<AdminResponse> {
     Some(match request {
-        AdminRequest::CreateTopics(topics) => AdminResponse::Topics(errors(topics.iter().map(|new| new.topic), answer)?),
+        AdminRequest::CreateTopics(topics) => {
+            AdminResponse::Topics(errors(topics.iter().map(|new| new.topic), answer)?)
+        }
         AdminRequest::ElectLeaders { partitions, .. } => {
             AdminResponse::Partitions(errors(partitions.iter().copied(), answer)?)
         }
@@ -80,7 +82,10 @@ fn admin_response(request: &AdminRequest, answer: &Value) -> Option<AdminRespons
 
 /// Pairs each item of a request with its own error, or with that of the whole request.
 fn errors<K>(items: impl Iterator<Item = K>, answer: &Value) -> Option<Vec<(K, ErrorCode)>> {
-    items.enumerate().map(|(index, item)| Some((item, error_code(answer.as_str().or(answer[index].as_str())?)))).collect()
+    items
+        .enumerate()
+        .map(|(index, item)| Some((item, error_code(answer.as_str().or(answer[index].as_str())?))))
+        .collect()
 }
 
 /// A batch of the metadata log: its base offset, its epoch, and one record of the models for each of Kafka's.

@@ -11,12 +11,17 @@ use faultline_types::kafka::protocol::{
 use faultline_types::kafka::transaction::messages::StableRead;
 use serde::{Deserialize, Serialize};
 
-/// A response. Errors have the models' names here.
+/// A response. Each side writes errors under its own names.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Answer {
     Produce(Vec<Offset>),
-    Fetch { error: ErrorCode, session: u32, partitions: Vec<Fetched> },
+    Fetch {
+        #[serde(deserialize_with = "super::error")]
+        error: ErrorCode,
+        session: u32,
+        partitions: Vec<Fetched>,
+    },
     EpochEnds(Vec<Offset>),
     ListOffsets(Vec<Offset>),
 }
@@ -25,6 +30,7 @@ pub(crate) enum Answer {
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Offset {
     partition: TopicPartition,
+    #[serde(deserialize_with = "super::error")]
     error: ErrorCode,
     offset: i64,
     epoch: i32,
@@ -34,6 +40,7 @@ pub(crate) struct Offset {
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Fetched {
     partition: TopicPartition,
+    #[serde(deserialize_with = "super::error")]
     error: ErrorCode,
     high_watermark: u64,
     log_start: u64,
@@ -96,7 +103,9 @@ impl From<Answer> for Response {
             preferred_read_replica: read.preferred,
             current_leader: None,
             records: read.batches,
-            stable: IfSet(read.last_stable.map(|end| Box::new(StableRead { last_stable_offset: end, aborted: Vec::new() }))),
+            stable: IfSet(
+                read.last_stable.map(|end| Box::new(StableRead { last_stable_offset: end, aborted: Vec::new() })),
+            ),
         };
         let epoch_end = |Offset { partition, error, offset, epoch }| EpochAnswer {
             partition,
@@ -136,6 +145,14 @@ impl From<Proposal> for AlterPartitionItem {
         let new_isr = isr.iter().map(|(broker, _)| *broker).collect();
         isr.retain(|(_, epoch)| *epoch >= 0);
         // A hosted run deletes no topic.
-        Self { partition, leader_epoch, topic_id: TopicId::FIRST, new_isr, broker_epochs: isr, partition_epoch, recovering }
+        Self {
+            partition,
+            leader_epoch,
+            topic_id: TopicId::FIRST,
+            new_isr,
+            broker_epochs: isr,
+            partition_epoch,
+            recovering,
+        }
     }
 }

@@ -2,9 +2,9 @@
 
 use faultline_cluster::kafka::kraft::KraftTimer;
 use faultline_cluster::kafka::protocol::{ErrorCode, LeaderAndIsr, Response};
+use faultline_hosted::wire::requests::name;
 use faultline_types::kafka::admin::AdminResponse;
 use serde_json::{Value, json};
-use faultline_hosted::wire::requests::name;
 
 /// Returns the periodic task of `QuorumController` that a timer stands for.
 pub(crate) fn task(timer: KraftTimer) -> Option<Value> {

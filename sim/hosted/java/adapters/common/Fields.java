@@ -1,9 +1,20 @@
 package faultline.adapter;
 
 import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Access to the private fields of Kafka's classes. */
 public final class Fields {
+  /** The fields found so far. A hosted controller reads some at every step. */
+  private static final ClassValue<Map<String, Field>> FOUND =
+      new ClassValue<>() {
+        @Override
+        protected Map<String, Field> computeValue(Class<?> type) {
+          return new HashMap<>();
+        }
+      };
+
   private Fields() {}
 
   /** Returns the value of a field, which may be inherited. */
@@ -26,6 +37,10 @@ public final class Fields {
   }
 
   private static Field find(Class<?> type, String name) {
+    return FOUND.get(type).computeIfAbsent(name, key -> search(type, name));
+  }
+
+  private static Field search(Class<?> type, String name) {
     try {
       Field field = type.getDeclaredField(name);
       field.setAccessible(true);
@@ -34,7 +49,7 @@ public final class Fields {
       if (type.getSuperclass() == null) {
         throw new IllegalStateException("this Kafka release has no field " + name, e);
       }
-      return find(type.getSuperclass(), name);
+      return search(type.getSuperclass(), name);
     }
   }
 }

@@ -3,7 +3,9 @@ package faultline.adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Helpers for the JSON in which the models' messages arrive. */
@@ -19,6 +21,15 @@ public final class Json {
       converted.add(convert.apply(item));
     }
     return converted;
+  }
+
+  /** Returns an object from alternating names and values, which may be null. */
+  public static Map<Object, Object> object(Object... pairs) {
+    Map<Object, Object> fields = new LinkedHashMap<>();
+    for (int index = 0; index < pairs.length; index += 2) {
+      fields.put(pairs[index], pairs[index + 1]);
+    }
+    return fields;
   }
 
   /** Returns the numbers of an array. */

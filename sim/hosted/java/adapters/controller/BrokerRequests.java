@@ -34,7 +34,7 @@ final class BrokerRequests {
             .setBrokerId(broker)
             .setClusterId(Controllers.CLUSTER_ID)
             .setLogDirs(LogDirs.of(broker))
-            .setRack(null)
+            .setRack(request.path("rack").textValue())
             .setIncarnationId(Names.incarnation(request.get("incarnation")))
             .setPreviousBrokerEpoch(request.get("previous_epoch").asLong());
     data.listeners()

@@ -17,7 +17,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 /** Builds Kafka's controller from a simulated controller's configuration. */
 public final class Controllers {
   public static final int NODE_ID = 9999;
-  static final String CLUSTER_ID = "faultline";
+  public static final String CLUSTER_ID = "faultline";
 
   private static final KafkaConfigSchema SCHEMA =
       new KafkaConfigSchema(
@@ -40,12 +40,12 @@ public final class Controllers {
   }
 
   /** Returns a builder that still needs its clock, its Raft client and its fault handlers. */
-  public static QuorumController.Builder builder(JsonNode config) {
+  public static QuorumController.Builder builder(int node, JsonNode config) {
     var features = QuorumFeatures.defaultSupportedFeatureMap(false);
-    return new QuorumController.Builder(NODE_ID, CLUSTER_ID)
+    return new QuorumController.Builder(node, CLUSTER_ID)
         .setConfigSchema(SCHEMA)
         .setBootstrapMetadata(bootstrap(config))
-        .setQuorumFeatures(new QuorumFeatures(NODE_ID, features, List.of(NODE_ID)))
+        .setQuorumFeatures(new QuorumFeatures(node, features, List.of(node)))
         .setStaticConfig(
             Map.of(
                 "min.insync.replicas", config.get("min_isr").asText(),

@@ -2,6 +2,7 @@ package faultline.adapter.controller;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -42,6 +43,28 @@ public class ManualEventQueue implements EventQueue {
   public OptionalLong deadlineNs(String tag) {
     Deferred found = deferred.get(tag);
     return found == null ? OptionalLong.empty() : OptionalLong.of(found.deadlineNs());
+  }
+
+  /**
+   * Returns the monotonic time of the next event: 0 if one is ready, and the maximum if there is
+   * none.
+   */
+  public long dueNs() {
+    long due = ready.isEmpty() ? Long.MAX_VALUE : 0;
+    for (Deferred later : deferred.values()) {
+      due = Math.min(due, later.deadlineNs());
+    }
+    return due;
+  }
+
+  /** Runs the ready events, and then the deferred ones that are due. */
+  public void runDue(long nowNs) {
+    drain();
+    for (String tag : List.copyOf(deferred.keySet())) {
+      if (deadlineNs(tag).orElse(Long.MAX_VALUE) <= nowNs) {
+        fire(tag);
+      }
+    }
   }
 
   /** Runs a deferred event now, if there is one. */

@@ -3,6 +3,7 @@ package faultline.adapter.controller;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -29,10 +30,17 @@ public final class Requests {
 
   /** Queues a request. Its answer consists of lists and maps, or is the name of an error. */
   public CompletableFuture<Object> submit(JsonNode request) {
-    return dispatch(request)
-        .handle(
-            (answer, failure) ->
-                failure == null ? answer : ApiError.fromThrowable(failure).error().name());
+    try {
+      return dispatch(request)
+          .handle((answer, failure) -> failure == null ? answer : nameOf(failure));
+    } catch (ApiException e) {
+      // A standby refuses a heartbeat without queueing it.
+      return CompletableFuture.completedFuture(nameOf(e));
+    }
+  }
+
+  private static String nameOf(Throwable failure) {
+    return ApiError.fromThrowable(failure).error().name();
   }
 
   private CompletableFuture<?> dispatch(JsonNode request) {

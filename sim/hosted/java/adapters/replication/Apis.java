@@ -43,7 +43,9 @@ public record Apis(Broker broker) {
     for (JsonNode pair : request.get("batches")) {
       TopicPartition partition = Wire.partition(pair.get(0));
       if (broker.cache.contains(partition)) {
-        batches.put(broker.replicas.topicIdPartition(partition), Wire.records(pair.get(1)));
+        batches.put(
+            broker.replicas.topicIdPartition(partition),
+            Wire.records(pair.get(1), Wire.Keys.EMPTY));
       } else {
         results.put(partition, Result.failed(Errors.UNKNOWN_TOPIC_OR_PARTITION));
       }
@@ -64,6 +66,21 @@ public record Apis(Broker broker) {
         });
   }
 
+  /** Handles one partition of Produce. The result may come later, and comes even with acks=0. */
+  public void producePartition(
+      JsonNode request, TopicPartition partition, MemoryRecords batch, Consumer<Result> done) {
+    if (!broker.cache.contains(partition)) {
+      done.accept(Result.failed(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+      return;
+    }
+    append(
+        Map.of(broker.replicas.topicIdPartition(partition), batch),
+        acks(request.get("acks").asText()),
+        request.get("timeout").asLong() / Wire.NS_PER_MS,
+        AppendOrigin.CLIENT,
+        results -> done.accept(results.get(partition)));
+  }
+
   private static int acks(String name) {
     return switch (name) {
       case "None" -> 0;
@@ -80,7 +97,7 @@ public record Apis(Broker broker) {
 
     TopicIdPartition id = broker.replicas.topicIdPartition(Wire.partition(partition));
     Map<TopicPartition, Result> results = new HashMap<>();
-    append(Map.of(id, Wire.records(batch)), 1, 0, origin, results::putAll);
+    append(Map.of(id, Wire.records(batch, Wire.Keys.EMPTY)), 1, 0, origin, results::putAll);
     return results.get(id.topicPartition());
   }
 

@@ -5,7 +5,6 @@ import com.yammer.metrics.reporting.JmxReporter;
 import faultline.adapter.Fields;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +13,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import kafka.cluster.Partition;
+import kafka.server.DelayedFetch;
+import kafka.server.FailedPartitions;
 import kafka.server.KafkaConfig;
 import kafka.server.ReplicaFetcherManager;
 import kafka.server.ReplicaFetcherThread;
@@ -35,10 +36,12 @@ import org.apache.kafka.server.common.DirectoryEventHandler;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.server.network.BrokerEndPoint;
+import org.apache.kafka.server.partition.AlterPartitionManager;
 import org.apache.kafka.server.purgatory.DelayedOperation;
 import org.apache.kafka.server.purgatory.DelayedOperationPurgatory;
 import org.apache.kafka.server.quota.QuotaFactory;
 import org.apache.kafka.server.quota.ReplicationQuotaManager;
+import org.apache.kafka.server.util.Scheduler;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.LogManager;
@@ -48,17 +51,12 @@ import scala.Option;
 import scala.Tuple2;
 
 /** One incarnation of Kafka's ReplicaManager and LogManager, on the caller's thread and clock. */
-public final class Broker {
+public abstract class Broker {
   static {
     // Registering each log's gauges as MBeans would take most of the time.
     Fields.<JmxReporter>get(KafkaYammerMetrics.INSTANCE, "jmxReporter").shutdown();
   }
 
-  public final ManualScheduler scheduler = new ManualScheduler();
-  public final IsrProposals proposals = new IsrProposals();
-  public final ManualTimer produceTimer;
-  public final ManualTimer fetchTimer;
-  public final FetchPurgatory delayedFetches;
   public final ReplicaManager replicas;
   public final int id;
   public final long epoch;
@@ -66,63 +64,77 @@ public final class Broker {
   final KRaftMetadataCache cache;
   final FetchManager sessions;
 
-  private final LogDirectory directory;
+  private final LogDirFailureChannel failures = new LogDirFailureChannel(1);
   private final LogManager logs;
   private final Map<String, Properties> topicConfigs = new HashMap<>();
-  private final List<Fetcher> fetchers = new ArrayList<>();
-  private byte[] unsyncedCheckpoint;
+  private boolean isShutDown;
 
-  /** Whether a change of the metadata has not got past its first stage, the deletions. */
-  private boolean isDeleting;
+  /** The parts of a broker that would have threads or sockets. The quota may be null. */
+  public record Surroundings(
+      Time clock,
+      Scheduler scheduler,
+      AlterPartitionManager isrChanges,
+      Timer produceTimer,
+      DelayedOperationPurgatory<DelayedFetch> delayedFetches,
+      Timer otherTimer,
+      ReplicationQuotaManager followerQuota) {}
 
   /** Creates a registered broker. It loads its logs with the first metadata. */
-  public Broker(int id, long epoch, JsonNode properties, LogDirectory directory, Time clock) {
-    this.id = id;
+  protected Broker(Properties properties, long epoch, Surroundings around) {
+    KafkaConfig config = KafkaConfig.fromProps(properties, false);
+    id = config.nodeId();
     this.epoch = epoch;
-    this.directory = directory;
-    produceTimer = new ManualTimer(clock);
-    fetchTimer = new ManualTimer(clock);
-    delayedFetches = new FetchPurgatory(fetchTimer, id);
     cache = new KRaftMetadataCache(id, () -> KRaftVersion.KRAFT_VERSION_0);
 
     // The models never evict a session.
     var shard = new FetchSessionCacheShard(Integer.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, 0);
-    sessions = new FetchManager(clock, new FetchSession.FetchSessionCache(List.of(shard)));
+    sessions = new FetchManager(around.clock, new FetchSession.FetchSessionCache(List.of(shard)));
 
-    KafkaConfig config = Configs.ofBroker(id, directory, properties);
     var stats = new BrokerTopicStats(false);
-    var failures = new LogDirFailureChannel(1);
     logs =
         kafka.log.LogManager.apply(
             config,
             Set.of(),
             topic -> topicConfigs.getOrDefault(topic.name(), new Properties()),
-            scheduler,
-            clock,
+            around.scheduler,
+            around.clock,
             stats,
             failures);
-    replicas = newReplicaManager(config, clock, stats, failures);
+    replicas = newReplicaManager(config, around, stats);
+  }
+
+  /** Creates a fetcher, whose {@code start} must not start a free-running thread. */
+  protected abstract ReplicaFetcherThread newFetcher(
+      int number, BrokerEndPoint source, FailedPartitions failed);
+
+  /** Is called before a change of the metadata gives a replica its role. */
+  protected void beforeAssignment() {}
+
+  /** Returns whether an operation on the real files has failed. */
+  public boolean hasFailedDirectory() {
+    return failures.hasOfflineLogDir(replicas.config().logDirs().get(0));
   }
 
   private ReplicaManager newReplicaManager(
-      KafkaConfig config, Time clock, BrokerTopicStats stats, LogDirFailureChannel failures) {
+      KafkaConfig config, Surroundings around, BrokerTopicStats stats) {
     var quotas =
-        new QuotaFactory.QuotaManagers(null, null, null, null, null, null, null, Optional.empty());
-    var idle = new ManualTimer(clock);
+        new QuotaFactory.QuotaManagers(
+            null, null, null, null, null, around.followerQuota, null, Optional.empty());
+    Timer idle = around.otherTimer;
     return new ReplicaManager(
         config,
-        new Metrics(clock),
-        clock,
-        scheduler,
+        new Metrics(around.clock),
+        around.clock,
+        around.scheduler,
         logs,
         Option.empty(),
         quotas,
         cache,
         failures,
-        proposals,
+        around.isrChanges,
         stats,
-        purgatory(produceTimer),
-        Option.apply(delayedFetches),
+        purgatory(around.produceTimer),
+        Option.apply(around.delayedFetches),
         purgatory(idle),
         purgatory(idle),
         purgatory(idle),
@@ -134,11 +146,7 @@ public final class Broker {
       @Override
       public Option<Tuple2<Partition, Object>> getOrCreatePartition(
           TopicPartition partition, TopicsDelta delta, Uuid topicId) {
-        // The fetches of a deleted replica must end before a new one takes its name.
-        if (isDeleting) {
-          isDeleting = false;
-          delayedFetches.checkWoken();
-        }
+        beforeAssignment();
         return super.getOrCreatePartition(partition, delta, topicId);
       }
 
@@ -149,9 +157,7 @@ public final class Broker {
             config(), this, metrics, time, quota, cache::metadataVersion, () -> epoch) {
           @Override
           public ReplicaFetcherThread createFetcherThread(int number, BrokerEndPoint source) {
-            var fetcher = new Fetcher(source, failedPartitions(), replicas);
-            fetchers.add(fetcher);
-            return fetcher;
+            return newFetcher(number, source, failedPartitions());
           }
         };
       }
@@ -175,15 +181,11 @@ public final class Broker {
       readTimestamps();
     }
     if (delta.topicsDelta() != null) {
-      isDeleting = true;
       replicas.applyDelta(delta.topicsDelta(), image);
     }
     for (String topic : reconfigured) {
       logs.updateTopicConfig(topic, topicConfigs.get(topic), false, false);
     }
-
-    fetchers.removeIf(fetcher -> !fetcher.isRunning());
-    fetchers.forEach(Fetcher::truncateNewPartitions);
   }
 
   /** Stores the topics' configurations, and returns the known topics in which they changed. */
@@ -229,25 +231,6 @@ public final class Broker {
     return found.isEmpty() ? null : found.get();
   }
 
-  /** Returns the thread that fetches a partition, or null. */
-  public Fetcher fetcherOf(TopicPartition partition) {
-    for (Fetcher fetcher : fetchers) {
-      if (fetcher.fetchState(partition).isDefined()) {
-        return fetcher;
-      }
-    }
-    return null;
-  }
-
-  /** Returns the number of partitions that all threads fetch. */
-  public int fetchedPartitions() {
-    int count = 0;
-    for (Fetcher fetcher : fetchers) {
-      count += fetcher.partitionCount();
-    }
-    return count;
-  }
-
   /**
    * Runs the task isr-expiration. ReplicaManager.startup schedules it, but also starts a thread.
    */
@@ -257,26 +240,17 @@ public final class Broker {
     task.invoke(replicas);
   }
 
-  /** Checkpoints the high watermarks. The old file stays until {@link #finishCheckpoint}. */
-  public void beginCheckpoint() throws IOException {
-    byte[] old = Files.readAllBytes(directory.highWatermarks());
-    replicas.checkpointHighWatermarks();
-    unsyncedCheckpoint = Files.readAllBytes(directory.highWatermarks());
-    Files.write(directory.highWatermarks(), old);
-  }
-
-  /** Makes the last checkpoint of the high watermarks durable. */
-  public void finishCheckpoint() throws IOException {
-    Files.write(directory.highWatermarks(), unsyncedCheckpoint);
-  }
-
   /** Closes the logs, and marks the shutdown as clean. */
   public void shutDown() throws IOException {
     logs.shutdown(epoch);
+    isShutDown = true;
   }
 
   /** Releases all files without writing to them. */
   public void kill() throws IOException {
+    if (isShutDown) {
+      return;
+    }
     for (UnifiedLog log : logs.allLogs()) {
       log.closeQuietly();
     }

@@ -2,14 +2,14 @@ package faultline.adapter.replication;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Properties;
-import kafka.server.KafkaConfig;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 
 /** Converts the models' properties to the configurations of a broker and its topics. */
-final class Configs {
+public final class Configs {
   private Configs() {}
 
-  static KafkaConfig ofBroker(int id, LogDirectory directory, JsonNode model) {
+  /** Returns the properties of a broker that opens no socket and runs no cleaner. */
+  public static Properties ofBroker(int id, LogDirectory directory, JsonNode model) {
     var properties = new Properties();
     model.properties().forEach(it -> properties.put(it.getKey(), it.getValue().asText()));
     // The segment size is set per topic, where it may be small. Flushes are the simulation's.
@@ -28,11 +28,7 @@ final class Configs {
     properties.put("log.cleaner.enable", "false");
     properties.put("num.recovery.threads.per.data.dir", "1");
     properties.put("transaction.partition.verification.enable", "false");
-
-    // The caller decides when to fetch, and over which connection.
-    properties.put("num.replica.fetchers", "1");
-    properties.put("replica.fetch.backoff.ms", "0");
-    return KafkaConfig.fromProps(properties, false);
+    return properties;
   }
 
   /** Converts a topic's effective configuration, which has the names of broker properties. */

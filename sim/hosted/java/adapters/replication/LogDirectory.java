@@ -19,18 +19,23 @@ public record LogDirectory(Path path) {
 
   /**
    * Cuts a log in the middle of the batch at {@code end}, as a power loss does. Indexes, leader
-   * epochs and producer snapshots stay, so that Kafka's recovery has to repair them.
+   * epochs and producer snapshots stay, so that Kafka's recovery has to repair them. Returns
+   * whether anything was cut.
    */
-  public void tear(TopicPartition partition, long end) throws IOException {
+  public boolean tear(TopicPartition partition, long end) throws IOException {
     File log = path.resolve(partition.toString()).toFile();
     if (!log.exists()) {
-      return;
+      return false;
     }
+    boolean isTorn = false;
     for (File segment : log.listFiles((parent, name) -> name.endsWith(".log"))) {
       try (var file = new RandomAccessFile(segment, "rw")) {
+        long length = file.length();
         tearSegment(file, end);
+        isTorn |= file.length() < length;
       }
     }
+    return isTorn;
   }
 
   private static void tearSegment(RandomAccessFile file, long end) throws IOException {

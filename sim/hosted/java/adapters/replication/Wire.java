@@ -31,6 +31,20 @@ public final class Wire {
   private static final Map<String, Errors> ERRORS = new HashMap<>();
   private static final Map<Integer, String> TOPIC_NAMES = new HashMap<>();
 
+  /** The content of the records' keys. */
+  public enum Keys {
+    /** Nothing, so that even the smallest batch keeps its size. */
+    EMPTY,
+    /** The id of the model's record, by which the invariants recognise it. */
+    IDS;
+
+    private byte[] of(JsonNode id) {
+      return this == EMPTY
+          ? new byte[0]
+          : ByteBuffer.allocate(Long.BYTES).putLong(id.asLong()).array();
+    }
+  }
+
   private Wire() {}
 
   /** Returns the name of a numbered topic. Internal topics get ordinary names too. */
@@ -62,10 +76,15 @@ public final class Wire {
     return partition(item.get("partition"));
   }
 
-  /** Returns the error of a message or of its item. The models write it in camel case. */
+  /** Returns the error of a message or of its item. */
   public static Errors errorOf(JsonNode item) {
+    return error(item.get("error"));
+  }
+
+  /** Converts an error, which the models write in camel case. */
+  public static Errors error(JsonNode code) {
     return ERRORS.computeIfAbsent(
-        item.get("error").asText(),
+        code.asText(),
         name -> Errors.valueOf(name.replaceAll("(?<=.)(?=[A-Z])", "_").toUpperCase(Locale.ROOT)));
   }
 
@@ -86,13 +105,16 @@ public final class Wire {
   }
 
   /** Converts one partition of a fetch response, for a follower. */
-  public static FetchResponseData.PartitionData fetched(JsonNode item) {
+  public static FetchResponseData.PartitionData fetched(JsonNode item, Keys keys) {
     List<MemoryRecords> batches =
         Json.map(
             item.get("batches"),
             batch ->
                 records(
-                    batch, batch.get("base_offset").asLong(), batch.get("leader_epoch").asInt()));
+                    batch,
+                    keys,
+                    batch.get("base_offset").asLong(),
+                    batch.get("leader_epoch").asInt()));
     ByteBuffer bytes =
         ByteBuffer.allocate(batches.stream().mapToInt(MemoryRecords::sizeInBytes).sum());
     batches.forEach(batch -> bytes.put(batch.buffer()));
@@ -113,11 +135,11 @@ public final class Wire {
   }
 
   /** Converts a batch as its producer sends it, without an offset or a leader epoch. */
-  public static MemoryRecords records(JsonNode batch) {
-    return records(batch, 0, RecordBatch.NO_PARTITION_LEADER_EPOCH);
+  public static MemoryRecords records(JsonNode batch, Keys keys) {
+    return records(batch, keys, 0, RecordBatch.NO_PARTITION_LEADER_EPOCH);
   }
 
-  private static MemoryRecords records(JsonNode batch, long offset, int leaderEpoch) {
+  private static MemoryRecords records(JsonNode batch, Keys keys, long offset, int leaderEpoch) {
     long timestamp = batch.get("timestamp").asLong() / NS_PER_MS;
     JsonNode producer = batch.get("producer");
     long producerId = producer.path("id").asLong(-1);
@@ -141,13 +163,14 @@ public final class Wire {
         producer.path("base_sequence").asInt(-1),
         leaderEpoch,
         batch.hasNonNull("transaction"),
-        padded(batch.get("values").size(), batch.get("size").asInt(), timestamp));
+        padded(batch.get("values"), keys, batch.get("size").asInt(), timestamp));
   }
 
   /** Returns records whose batch has the model's size, since sizes decide rolls and reads. */
-  private static SimpleRecord[] padded(int count, int size, long timestamp) {
-    var records = new SimpleRecord[count];
-    Arrays.fill(records, new SimpleRecord(timestamp, new byte[0], new byte[0]));
+  private static SimpleRecord[] padded(JsonNode values, Keys keys, int size, long timestamp) {
+    var records = new SimpleRecord[values.size()];
+    Arrays.setAll(
+        records, index -> new SimpleRecord(timestamp, keys.of(values.get(index)), new byte[0]));
 
     // Lengths are varints, so padding can add more than itself. Later rounds take that back.
     int padding = 0;
@@ -157,7 +180,7 @@ public final class Wire {
         break;
       }
       padding = Math.max(0, padding + missing);
-      records[0] = new SimpleRecord(timestamp, new byte[0], new byte[padding]);
+      records[0] = new SimpleRecord(timestamp, keys.of(values.get(0)), new byte[padding]);
     }
     return records;
   }

@@ -5,17 +5,18 @@ import java.util.Queue;
 import kafka.server.DelayedFetch;
 import org.apache.kafka.server.purgatory.DelayedOperationKey;
 import org.apache.kafka.server.purgatory.DelayedOperationPurgatory;
-import org.apache.kafka.server.util.timer.Timer;
 
 /**
  * A purgatory that checks its fetches after an operation, instead of after each of its partitions.
  * A response then has everything that the operation changed.
  */
 public final class FetchPurgatory extends DelayedOperationPurgatory<DelayedFetch> {
+  final ManualTimer timer;
   private final Queue<DelayedOperationKey> woken = new ArrayDeque<>();
 
-  FetchPurgatory(Timer timer, int broker) {
+  FetchPurgatory(ManualTimer timer, int broker) {
     super("Fetch", timer, broker, false);
+    this.timer = timer;
   }
 
   @Override

@@ -34,7 +34,7 @@ final class Term {
     log = new ModelLog(line.get("end").asLong());
     placer = new ModelPlacer(report);
     QuorumController controller =
-        Controllers.builder(line.get(ACTIVATION))
+        Controllers.builder(Controllers.NODE_ID, line.get(ACTIVATION))
             .setTime(clock)
             .setRaftClient(log.client())
             .setReplicaPlacer(placer)

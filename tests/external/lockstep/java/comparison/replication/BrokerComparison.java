@@ -2,8 +2,8 @@ package faultline.lockstep.replication;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import faultline.adapter.HostClock;
-import faultline.adapter.replication.Broker;
 import faultline.adapter.replication.LogDirectory;
+import faultline.adapter.replication.SteppedBroker;
 import faultline.adapter.replication.Wire;
 import faultline.lockstep.Report;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class BrokerComparison {
   private boolean hasFailedDirectory;
 
   /** Kafka's broker, or null while the logs are not loaded. The next three belong to it. */
-  private Broker kafka;
+  private SteppedBroker kafka;
 
   private ReplicaStates states;
   private ServedRequests served;
@@ -120,7 +120,8 @@ final class BrokerComparison {
       case "loaded" -> {
         adoptRecoveryPoints(event.get("recovery_points"));
         kafka =
-            new Broker(event.get("broker").asInt(), epoch, event.get("config"), directory, clock);
+            new SteppedBroker(
+                event.get("broker").asInt(), epoch, event.get("config"), directory, clock);
         states = new ReplicaStates(kafka, checks);
         served = new ServedRequests(kafka, checks, states);
         sent = new SentRequests(kafka, checks);

@@ -2,8 +2,8 @@ package faultline.lockstep.replication;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import faultline.adapter.Json;
-import faultline.adapter.replication.Broker;
 import faultline.adapter.replication.Fetcher;
+import faultline.adapter.replication.SteppedBroker;
 import faultline.adapter.replication.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ final class ReplicaStates {
   private static final State ABSENT = new State(null, null, null);
   private static final Compared UNKNOWN = new Compared(ABSENT, null, null);
 
-  private final Broker kafka;
+  private final SteppedBroker kafka;
   private final Checks checks;
   private final Map<TopicPartition, Compared> replicas = new HashMap<>();
   private final Set<TopicPartition> throttled = new HashSet<>();
@@ -60,7 +60,7 @@ final class ReplicaStates {
   private boolean hasNewMetadata;
   private int fetchedPartitions;
 
-  ReplicaStates(Broker kafka, Checks checks) {
+  ReplicaStates(SteppedBroker kafka, Checks checks) {
     this.kafka = kafka;
     this.checks = checks;
   }

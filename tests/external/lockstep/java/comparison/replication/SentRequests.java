@@ -2,8 +2,8 @@ package faultline.lockstep.replication;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import faultline.adapter.Json;
-import faultline.adapter.replication.Broker;
 import faultline.adapter.replication.Fetcher;
+import faultline.adapter.replication.SteppedBroker;
 import faultline.adapter.replication.Wire;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,11 +38,11 @@ final class SentRequests {
     final Map<TopicPartition, Map<String, JsonNode>> offsets = new HashMap<>();
   }
 
-  private final Broker kafka;
+  private final SteppedBroker kafka;
   private final Checks checks;
   private final Map<Long, Connection> connections = new HashMap<>();
 
-  SentRequests(Broker kafka, Checks checks) {
+  SentRequests(SteppedBroker kafka, Checks checks) {
     this.kafka = kafka;
     this.checks = checks;
   }
@@ -121,7 +121,7 @@ final class SentRequests {
   private static void onFetched(Connection connection, JsonNode items) {
     Map<TopicPartition, FetchResponseData.PartitionData> response = new LinkedHashMap<>();
     for (JsonNode item : items) {
-      response.put(Wire.partitionOf(item), Wire.fetched(item));
+      response.put(Wire.partitionOf(item), Wire.fetched(item, Wire.Keys.EMPTY));
     }
     connection.fetcher.handle(connection.session, response, Map.of());
   }

@@ -3,8 +3,8 @@ package faultline.lockstep.replication;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import faultline.adapter.replication.Apis;
-import faultline.adapter.replication.Broker;
 import faultline.adapter.replication.FetchApi;
+import faultline.adapter.replication.SteppedBroker;
 import faultline.adapter.replication.Wire;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +19,7 @@ final class ServedRequests {
   private static final String WAITING = "no response yet";
   private static final String PRODUCE = "response to Produce";
 
-  private final Broker kafka;
+  private final SteppedBroker kafka;
   private final Apis apis;
   private final Checks checks;
   private final ReplicaStates states;
@@ -61,7 +61,7 @@ final class ServedRequests {
     public void record(long bytes) {}
   }
 
-  ServedRequests(Broker kafka, Checks checks, ReplicaStates states) {
+  ServedRequests(SteppedBroker kafka, Checks checks, ReplicaStates states) {
     this.kafka = kafka;
     this.apis = new Apis(kafka);
     this.checks = checks;
