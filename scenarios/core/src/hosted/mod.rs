@@ -60,6 +60,16 @@ pub fn host(scenario: &mut Scenario, jars: BTreeMap<String, String>) -> Vec<Stri
     notes
 }
 
+/// Returns a hosted scenario for the models, with the known bugs of the hosted release.
+pub fn on_models(scenario: &Scenario) -> Scenario {
+    let mut modelled = scenario.clone();
+    let kafka = &mut modelled.cluster.kafka;
+    set_kafka_code(kafka, None);
+    VERSION.clone_into(&mut kafka.version);
+    kafka.defects = kafka.defects.union(kafka.known_defects());
+    modelled
+}
+
 /// Checks that the hosted parts of a scenario, if it has any, can run it with this schedule.
 ///
 /// # Errors

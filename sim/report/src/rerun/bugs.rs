@@ -32,6 +32,8 @@ use crate::result::effects::violations::{self, suspects, unknown_cause};
 const SAME_FAILURE: Span = Span::from_secs(1);
 /// Number of suspects that one rerun fixes together, before they are tested one by one.
 const GROUP: usize = 4;
+/// Number of seeds with which the models try a schedule that failed on Kafka's own code.
+const MODEL_SEEDS: u64 = 6;
 /// Size of the largest run whose report may spend the hundred or so reruns that forks take.
 const MAX_FORKED_EVENTS: u64 = Budget::THOROUGH.events / 100;
 
@@ -50,6 +52,12 @@ pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunRes
     // A violation that does not fail the run was allowed, and so has its bugs already.
     if result.status() != Status::Fail {
         return;
+    }
+    if is_hosted(&plan.scenario)
+        && let Some(unknown) = result.causes.iter_mut().find(|cause| cause.id == CauseId::Violation)
+        && let Some(text) = finished.recorded.violation.as_ref().and_then(|first| suspect_on_models(plan, &first.law))
+    {
+        unknown.text = text;
     }
     let Some(mut inquiry) = Inquiry::new(plan, finished) else { return };
     let explanation =
@@ -90,6 +98,33 @@ pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
     let found = inquiry.search(None);
     let cause = inquiry.cause(found);
     Some(if cause.id == CauseId::KnownDefect { cause } else { hazard(plan).unwrap_or(cause) })
+}
+
+/// Names the known bugs through which the models violate `invariant` on a schedule that Kafka's own code failed. That is
+/// evidence and no proof, since the two runs differ in their timing.
+pub fn suspect_on_models(hosted: &Plan, invariant: &str) -> Option<String> {
+    Invariant::named(invariant)?;
+    let scenario = std::sync::Arc::new(faultline_scenario::hosted::on_models(&hosted.scenario));
+    let mut budget = Budget::THOROUGH;
+    for attempt in 0..MODEL_SEEDS {
+        let mut seeds = hosted.seeds;
+        seeds.start_up = seeds.start_up.wrapping_add(attempt);
+        let plan = Plan { scenario: scenario.clone(), seeds, schedule: hosted.schedule.clone() };
+        let finished = budget.run(0, || plan.begin(), &mut |_: &Observed| {}).ok()?;
+        let Some(mut inquiry) = Inquiry::new(&plan, &finished).filter(|inquiry| inquiry.violation.law == invariant)
+        else {
+            continue;
+        };
+
+        let names = Vec::from_iter(inquiry.search(None).ok()?.culprits.iter().map(ToString::to_string));
+        if !names.is_empty() {
+            let bugs = names.join(" with ");
+            return Some(format!(
+                "Probably the known bug {bugs}, through which the models violate {invariant} on this schedule too."
+            ));
+        }
+    }
+    None
 }
 
 /// Returns the hazard of a migration or mirror that led to a run's first violation, if any did. This takes one run.

@@ -1,10 +1,10 @@
 //! Simulates an operator who changes the metadata quorum's voters (`kafka-metadata-quorum.sh`) or enables such changes
 //! (`kafka-features.sh`).
 
+use faultline_cluster::hosted::ControllerStatus;
 use faultline_cluster::kafka::Timer as KafkaTimer;
 use faultline_cluster::kafka::kraft::KraftTimer;
 use faultline_cluster::kafka::kraft::server;
-use faultline_cluster::hosted::ControllerStatus;
 use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
@@ -97,7 +97,6 @@ fn status(sim: &Simulation<Node>, controller: ProcessId) -> Option<ControllerSta
 fn newest_leader(deployment: &Deployment, sim: &Simulation<Node>) -> Option<ProcessId> {
     let running = deployment.controllers().map(|(_, process)| process);
     let running = running.filter(|process| sim.is_up(*process) && !sim.is_paused(*process));
-    let leading = running
-        .filter_map(|process| Some((status(sim, process)?.leader_epoch?, process)));
+    let leading = running.filter_map(|process| Some((status(sim, process)?.leader_epoch?, process)));
     leading.max().map(|(_, process)| process)
 }

@@ -50,7 +50,9 @@ impl Hosted {
         let event = match input {
             Input::Opened { conn } if channel.owns(conn) => ConnInput::Opened(conn),
             Input::Closed { conn, reason } if channel.owns(conn) => ConnInput::Closed(conn, reason),
-            Input::Message { conn, message: Message::Kafka(frame) } if channel.owns(conn) => ConnInput::Frame(conn, frame),
+            Input::Message { conn, message: Message::Kafka(frame) } if channel.owns(conn) => {
+                ConnInput::Frame(conn, frame)
+            }
             Input::Timer { timer: Timer::Kafka(timer), .. } => {
                 match timer {
                     KafkaTimer::Broker(BrokerTimer::ControllerLookup(CHANNEL)) => channel.on_lookup_timer(),

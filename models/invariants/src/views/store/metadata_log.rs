@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use faultline_types::chunked_map::ChunkedMap;
-use faultline_types::id::{BrokerId, TopicId};
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::assignment::{Assignment, except};
 use faultline_types::kafka::dynamic_config::{Properties, Resource};
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::protocol::LeaderAndIsr;
 
 use super::{EligibleLeaders, StoreChange, StoreEvent, StoreView};
 use crate::config::Roster;
@@ -19,6 +20,8 @@ pub(super) struct Read {
     next_offset: u64,
     /// Brokers in controlled shutdown, whose fencing is not a session expiry.
     leaving: Vec<BrokerId>,
+    /// Partitions whose current partition epoch was derived from a `ClearEligible` record.
+    derived: Vec<TopicPartition>,
     /// The finalised `metadata.version`, once an operator has set one.
     pub(super) level: Option<MetadataVersion>,
     /// The registered brokers, fenced or not, with the highest level that each supports. `None` means the level that
@@ -69,6 +72,29 @@ impl StoreView {
         self.read.next_offset = self.read.next_offset.min(end);
     }
 
+    /// Returns the states that each reader derives from a `ClearEligible` record (`TopicDelta.maybeClearElr`).
+    fn states_without_eligible(&self, topic: Option<Topic>, roster: &Roster) -> Vec<(TopicPartition, LeaderAndIsr)> {
+        let mut states = Vec::new();
+        for (index, reserve) in self.reserves.iter().enumerate() {
+            let name = roster.name(index);
+            let has_any = !reserve.eligible.is_empty() || reserve.last_known_leader.is_some();
+            if has_any
+                && topic.is_none_or(|topic| name.topic == topic)
+                && let Some(state) = self.partition(index)
+            {
+                states.push((name, LeaderAndIsr { partition_epoch: state.partition_epoch + 1, ..state.clone() }));
+            }
+        }
+        states
+    }
+
+    /// Returns whether a change only spells a derived state out, as the modelled controller does.
+    fn repeats_derived_state(&mut self, partition: TopicPartition, state: &LeaderAndIsr, roster: &Roster) -> bool {
+        let Some(position) = self.read.derived.iter().position(|known| *known == partition) else { return false };
+        self.read.derived.swap_remove(position);
+        roster.partition(partition).and_then(|index| self.partition(index)) == Some(state)
+    }
+
     fn apply_record(
         &mut self,
         at: u64,
@@ -113,6 +139,9 @@ impl StoreView {
                 let reserve = EligibleLeaders { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
                 let partition = *partition;
                 let state = state.as_ref().clone();
+                if self.repeats_derived_state(partition, &state, roster) {
+                    return;
+                }
                 let mut completes = false;
                 if let Record::Reassignment { assignment, .. } = record {
                     let moving = roster.partition(partition).and_then(|index| self.assignment(index));
@@ -135,7 +164,19 @@ impl StoreView {
                 Arc::make_mut(&mut self.configs).alter(*resource, changes);
                 out.push(StoreEvent::Configs);
             }
-            Record::ClearEligible { topic } => self.clear_eligible(*topic, roster),
+            Record::ClearEligible { topic } => {
+                let changes = self.states_without_eligible(*topic, roster);
+                self.clear_eligible(*topic, roster);
+                for (partition, state) in changes {
+                    self.read.derived.push(partition);
+                    self.take(
+                        at,
+                        StoreChange::Partition { partition, state, reserve: EligibleLeaders::default() },
+                        roster,
+                        out,
+                    );
+                }
+            }
             Record::RemoveTopic(topic) => {
                 Arc::make_mut(&mut self.configs).replace(Resource::Topic(*topic), Properties::new());
                 self.take(at, StoreChange::TopicDeleted(*topic), roster, out);

@@ -124,7 +124,11 @@ impl Image {
             Record::Config { resource, changes } => Arc::make_mut(&mut self.configs).alter(*resource, changes),
             Record::ClearEligible { topic } => {
                 for id in self.partitions_of(*topic) {
-                    if let Some(image) = self.partitions.get_mut(id) {
+                    if let Some(image) = self.partitions.get_mut(id)
+                        && (!image.eligible.is_empty() || image.last_known_leader.is_some())
+                    {
+                        // `TopicDelta.maybeClearElr` merges a change, which raises the partition epoch.
+                        Arc::make_mut(&mut image.state).partition_epoch += 1;
                         (image.eligible, image.last_known_leader) = (Arc::new([]), None);
                     }
                 }

@@ -269,7 +269,9 @@ impl Store {
                     changed.insert(state.partition.0);
                 }
                 MetadataRecord::ClearEligible(of) => {
-                    records.push(Record::ClearEligible { topic: of.map(|it| it.0.topic) });
+                    let topic = of.map(|it| it.0.topic);
+                    records.push(Record::ClearEligible { topic });
+                    self.clear_eligible(topic);
                 }
             }
         }
@@ -277,6 +279,17 @@ impl Store {
         // A broker's response may have overtaken the record.
         for ((_, broker), state) in self.served.iter().filter(|((partition, _), _)| changed.contains(partition)) {
             out.seen.push((*broker, self.served(state)));
+        }
+    }
+
+    /// Raises the partition epochs that every reader of a `ClearEligible` record raises.
+    fn clear_eligible(&mut self, topic: Option<Topic>) {
+        for (partition, (state, version)) in &mut self.stored {
+            let has_any = !state.eligible.is_empty() || !state.last_known.is_empty();
+            if has_any && topic.is_none_or(|topic| partition.topic == topic) {
+                (state.eligible, state.last_known) = Default::default();
+                *version = version.saturating_add(1);
+            }
         }
     }
 

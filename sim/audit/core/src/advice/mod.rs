@@ -75,6 +75,10 @@ impl Fixes {
         if result.status() == Status::Pass {
             return Self::default();
         }
+        // An untested remedy for a stall would read as the fix for the violation.
+        if is_hosted(&plan.scenario) && finished.judgement.violations().next().is_some() {
+            return Self::default();
+        }
         // Real clients would have reacted differently, and the figures do not cover what a change does to guests.
         // A rerun of Kafka's own code takes seconds.
         if plan.scenario.applications.is_some() || !plan.scenario.guests.is_empty() || is_hosted(&plan.scenario) {

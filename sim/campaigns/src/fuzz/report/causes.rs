@@ -109,7 +109,8 @@ fn hazard(group: &Group, replays: Replays<'_>) -> Option<String> {
 fn rerun(group: &Group, replays: Replays<'_>) -> Result<String, String> {
     let plan = plan(group, replays)?;
     if is_hosted(&plan.scenario) {
-        return Err("known bugs are untested, as Kafka's code has no bug flags".to_owned());
+        let why = "known bugs are untested, as Kafka's code has no bug flags";
+        return bugs::suspect_on_models(&plan, &group.law).ok_or_else(|| why.to_owned());
     }
     Ok(bugs::cause(&plan, &group.law).ok_or("a rerun with this build did not reach the violation")?.text)
 }

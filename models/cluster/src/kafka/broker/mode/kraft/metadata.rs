@@ -72,6 +72,11 @@ impl Metadata {
     /// Applies committed records.
     pub(super) fn apply(&mut self, batch: &Batch, defects: Defects) {
         for (record, offset) in batch.records.iter().zip(batch.base_offset..) {
+            if let Record::ClearEligible { topic } = record {
+                let has_any = |known: &PartitionImage| !known.eligible.is_empty() || known.last_known_leader.is_some();
+                let cleared = self.image.partitions_of(*topic).into_iter();
+                self.changed.extend(cleared.filter(|id| self.image.partition(*id).is_some_and(has_any)));
+            }
             match record {
                 Record::Partition { partition, .. } | Record::PartitionChange { partition, .. } => {
                     self.changed.insert(*partition);
@@ -195,7 +200,8 @@ impl Metadata {
         if let Some(hosted) = &mut parts.hosted.0 {
             own.retain(|replica| replica.partition.topic.is_internal());
             let has_random_timers = matches!(parts.timer_phase, TimerPhase::Random);
-            let event = BrokerEvent::Metadata { spec: &parts.spec, broker_epoch, has_random_timers, image: &self.image };
+            let event =
+                BrokerEvent::Metadata { spec: &parts.spec, broker_epoch, has_random_timers, image: &self.image };
             hosted.code.on_event(event, ctx);
         }
         if !own.is_empty() {
