@@ -1,19 +1,17 @@
-#!/usr/bin/env python3
 """Test the six commands that take --kafka-jars on Kafka's real jars.
 
 SIM names the program, and KAFKA_JARS the directory of the jars.
 """
 
 import json
-import os
 import subprocess
 import tempfile
 import unittest
 import zipfile
 from pathlib import Path
 
-SIM = Path(os.environ["SIM"]).resolve()
-JARS = Path(os.environ["KAFKA_JARS"]).resolve()
+from common import JARS, SIM
+
 # With a single replica, the writes stall for as long as its broker is down, whatever the seed.
 SCENARIO = """
 name: small

@@ -14,7 +14,9 @@ JARS = Path(os.environ["KAFKA_JARS"]).resolve()
 def patch(out: Path, *arguments: str) -> Path:
     """Write a patched class to `out`, which is returned. Patch.java describes the arguments."""
     class_path = f"{os.environ['JAVASSIST']}:{JARS}/*"
-    subprocess.run(["java", "-XX:TieredStopAtLevel=1", "-cp", class_path, HERE / "Patch.java", out, *arguments], check=True)
+    subprocess.run(
+        ["java", "-XX:TieredStopAtLevel=1", "-cp", class_path, HERE / "Patch.java", out, *arguments], check=True
+    )
     return out
 
 
@@ -26,7 +28,14 @@ def command(*words: str | Path, patched: Path | None = None) -> list[str | Path]
 
 def fuzz_words(parts: str, seeds: str, out: Path, jobs: int = 1) -> list[str]:
     """Return the arguments of a campaign on generated clusters."""
-    return ["fuzz", f"--set=kafka_code={parts}", "--generate-configuration", f"--seeds={seeds}", f"--out={out}", f"--jobs={jobs}"]
+    return [
+        "fuzz",
+        f"--set=kafka_code={parts}",
+        "--generate-configuration",
+        f"--seeds={seeds}",
+        f"--out={out}",
+        f"--jobs={jobs}",
+    ]
 
 
 def results(out: Path) -> dict[int, dict[str, Any]]:

@@ -26,7 +26,9 @@ def main() -> None:
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     print(f"{(used.ru_utime + used.ru_stime) / len(first):.2f} CPU seconds per schedule, including the JVM's start")
     print(f"{used.ru_maxrss * 1024 / 1e6:.0f} MB resident at most, in the largest process")
-    print("Failures:", {seed: result["failure"]["law"] for seed, result in first.items() if result["failure"]}, flush=True)
+    print(
+        "Failures:", {seed: result["failure"]["law"] for seed, result in first.items() if result["failure"]}, flush=True
+    )
 
     end = args.first + args.schedules
     start, middle = end - args.repeated, end - args.repeated // 2
