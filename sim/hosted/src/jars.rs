@@ -1,6 +1,6 @@
 //! Finds Kafka's jars and patched classes, and identifies them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -23,6 +23,9 @@ const UNUSED: [&str; 6] =
 
 /// Beginnings of the jars that must be there, all of one release.
 const REQUIRED: [&str; 5] = ["kafka_2.13-", "kafka-clients-", "kafka-raft-", "kafka-metadata-", "kafka-storage-"];
+
+/// The classes of Kafka that the harness replaces, so that a patch to them has no effect.
+const REPLACED: [&str; 2] = ["org.apache.kafka.queue.KafkaEventQueue", "org.apache.kafka.common.utils.SystemTime"];
 
 /// A class path with Kafka's server.
 #[derive(Clone, Debug, Default)]
@@ -56,6 +59,19 @@ impl Jars {
             jars.version = version.to_owned();
         }
         Ok(jars)
+    }
+
+    /// Returns the patches that are missing from a JVM's log of loaded classes. Inner classes are left out, since a
+    /// compiler writes them all.
+    pub(crate) fn unused_patches(&self, log: &str) -> Vec<&str> {
+        let mut used = BTreeSet::new();
+        for (class, source) in log.lines().filter_map(|line| line.split_once(" source: ")) {
+            if !REPLACED.contains(&class) {
+                used.insert(format!("{}.class", class.replace('.', "/")));
+                used.insert(name_of(Path::new(source)).replace("%20", " "));
+            }
+        }
+        self.patches.iter().filter(|patch| !patch.contains('$') && !used.contains(*patch)).map(String::as_str).collect()
     }
 
     fn add(&mut self, path: &Path) -> Result<()> {
@@ -193,6 +209,15 @@ mod tests {
         assert!(refusal(&[libs.clone(), patch.clone()]).contains("put it before them"));
         assert!(refusal(&[patch.join("kafka/cluster"), libs]).contains("has no jars or classes"));
         assert!(refusal(&[patch]).contains("also give it the `libs` directory"));
+    }
+
+    #[test]
+    fn a_patch_is_unused_unless_the_jvm_has_loaded_it() {
+        let queue = "org/apache/kafka/queue/KafkaEventQueue.class";
+        let patches = ["kafka/A.class", "kafka/A$1.class", "kafka/B.class", "c.jar", "d.jar", queue];
+        let jars = Jars { patches: patches.map(str::to_owned).into(), ..Jars::default() };
+        let log = format!("kafka.A source: file:/p/\nkafka.C source: file:/c.jar\n{} source: file:/h/", REPLACED[0]);
+        assert_eq!(jars.unused_patches(&log), ["kafka/B.class", "d.jar", queue]);
     }
 
     #[test]

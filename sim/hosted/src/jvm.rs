@@ -16,6 +16,9 @@ use crate::scratch::{Scratch, parent_of_logs};
 /// The file in the scratch directory that gets the JVM's standard error.
 const ERRORS: &str = "stderr";
 
+/// The file in which the JVM lists each class that it loads, with its source (`jvm.options`).
+const CLASSES: &str = "classes";
+
 /// Locks a mutex even after a model has panicked, since no update of ours can be left half done.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
@@ -58,6 +61,17 @@ impl Pool {
         let lease = Arc::new(Lease(Jvm::start(&self.harness).context("cannot start a JVM")?));
         leases.push(Arc::clone(&lease));
         Ok(lease)
+    }
+
+    /// Returns the lines of [`CLASSES`] of all running JVMs.
+    pub(crate) fn loaded_classes(&self) -> io::Result<String> {
+        let mut lines = String::new();
+        for lease in lock(&self.leases).iter() {
+            if let Some((_, scratch)) = &*lock(&lease.0.process) {
+                lines += &fs::read_to_string(scratch.path.join(CLASSES))?;
+            }
+        }
+        Ok(lines)
     }
 
     /// Ends all JVMs, and removes their files.

@@ -42,6 +42,19 @@ pub fn install(jars: &Jars, jobs: usize, abort: fn(&anyhow::Error) -> !) -> Resu
     Ok(Hosting(pool))
 }
 
+impl Hosting {
+    /// Returns the patches that no run so far has loaded, and so has not tested.
+    ///
+    /// # Errors
+    /// A JVM's list of classes cannot be read.
+    pub fn unused_patches<'a>(&self, jars: &'a Jars) -> std::io::Result<Vec<&'a str>> {
+        if jars.patches.is_empty() {
+            return Ok(Vec::new());
+        }
+        Ok(jars.unused_patches(&self.0.loaded_classes()?))
+    }
+}
+
 impl Drop for Hosting {
     fn drop(&mut self) {
         self.0.shut_down();

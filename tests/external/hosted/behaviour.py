@@ -23,7 +23,10 @@ cluster:
     controllers: {101: c1, 102: c2, 103: c3}
     initial_controllers: [101, 102, 103]
     brokers: {1: k1, 2: k2, 3: k3}
-    options: {min.insync.replicas: 2, replica.fetch.max.bytes: 9000, metadata.log.max.record.bytes.between.snapshots: 2000}
+    options:
+      min.insync.replicas: 2
+      replica.fetch.max.bytes: 9000
+      metadata.log.max.record.bytes.between.snapshots: 2000
 workload:
   topics: [{name: orders, assignment: [[1, 2]]}]
   records_per_second: 4
@@ -42,7 +45,7 @@ class Behaviour(unittest.TestCase):
     def call(self, status: int, words: list[str | Path]) -> str:
         done = subprocess.run(words, cwd=self.directory, capture_output=True, text=True, timeout=600, check=False)
         self.assertEqual(done.returncode, status, done.stdout[-3000:] + done.stderr)
-        return done.stdout or done.stderr
+        return done.stdout + done.stderr if status else done.stdout
 
     def observe(self, schedule: str, is_hosted: bool = True) -> list[dict[str, Any]]:
         """Run a schedule that must pass, and return its observations, each with its time in seconds."""
@@ -81,7 +84,7 @@ class Behaviour(unittest.TestCase):
         self.assertAlmostEqual(kafka, model, delta=1)
 
     def test_a_throttle_slows_a_reassignment_as_in_the_model(self) -> None:
-        schedule = """steps: [{at: 1s, step: reassign, topic: orders, partitions: 0, replicas: [1, 3], throttle: 6kB/s},
+        schedule = """steps: [{at: 1s, step: reassign, topic: orders, partitions: 0, replicas: [1, 3], throttle: 14kB/s},
             {step: verify-reassignment}, {step: replace-broker, broker: 3}]"""
         runs = [self.observe(schedule, is_hosted) for is_hosted in (True, False)]
         kafka, model = (min(one["at"] for one in seen if one["kind"] == "log_deleted") for seen in runs)
@@ -94,6 +97,16 @@ class Behaviour(unittest.TestCase):
             code = f'if ($1 > 0L) throw new {thrown}("planted");'
             patched = patch(self.directory / thrown, "org.apache.kafka.raft.KafkaRaftClient", "pollLeader", code)
             self.assertRegex(self.call(status, command("run", "--seed=1", patched=patched)), expected)
+
+    def test_a_linkage_error_that_kafka_catches_gives_no_verdict(self) -> None:
+        code = "if ($1 != null) throw new NoSuchMethodError();"
+        patched = patch(self.directory, "kafka.cluster.Partition", "appendRecordsToLeader", code)
+        self.assertIn("no verdict", self.call(3, command("run", "--seed=1", patched=patched)))
+
+    def test_a_patch_outside_the_hosted_parts_gets_a_warning(self) -> None:
+        patched = patch(self.directory, "kafka.server.KafkaApis", "handleFetchRequest", "{}")
+        printed = self.call(1, command("run", "forgotten-isr-expansion", "--seed=1", patched=patched))
+        self.assertIn("not tested: kafka/server/KafkaApis.class", printed)
 
     def test_a_seed_depends_neither_on_its_jvm_nor_on_the_seeds_before_it(self) -> None:
         first = fuzz("both", "12..20", self.directory / "first")

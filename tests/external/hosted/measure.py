@@ -1,6 +1,6 @@
 """Measure the CPU time and the memory of a campaign with one job, on Linux. Then repeat a part of it.
 
-The repetition has new JVMs and two jobs, and runs the second half of its seeds first. Its fingerprints must be the same.
+The repetition has new JVMs and two jobs, and runs the second half of its seeds first. Its fingerprints must be equal.
 """
 
 import argparse

@@ -90,6 +90,23 @@ impl KafkaJars {
     }
 }
 
+impl Drop for KafkaJars {
+    /// Warns of patches that the verdict says nothing about.
+    fn drop(&mut self) {
+        let (Some(jars), Some(hosting)) = (&self.jars, self.hosting.get()) else { return };
+        match hosting.unused_patches(jars).as_deref() {
+            Ok([]) => {}
+            Ok([first, others @ ..]) => {
+                let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+                output::print_stderr(format_args!(
+                    "warning: patched, but never loaded and so not tested: {first}{more}"
+                ));
+            }
+            Err(error) => output::print_stderr(format_args!("warning: cannot check that the patches ran: {error}")),
+        }
+    }
+}
+
 /// Returns the enabled bugs that the hosted release does not have.
 pub(crate) fn absent_bugs(scenario: &Scenario) -> Vec<Defect> {
     let mut kafka = scenario.cluster.kafka.clone();

@@ -52,7 +52,7 @@ public final class BrokerMachine extends Machine {
   @Override
   protected void start(JsonNode settings) {
     int id = settings.get("id").asInt();
-    long epoch = settings.get("epoch").asLong();
+    final long epoch = settings.get("epoch").asLong();
     loop.describe("broker" + id, this::afterEachTask);
     racks = settings.get("racks");
     controller = new ControllerChannel(loop);

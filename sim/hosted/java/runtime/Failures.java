@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.errors.ApiException;
 
 /** Tells an exception of Kafka's from a failure of the harness or of its surroundings. */
 final class Failures {
@@ -22,17 +21,27 @@ final class Failures {
         || root instanceof ConfigException) {
       return false;
     }
+    return !isFromHarness(root);
+  }
+
+  /** Returns whether an exception that Kafka has caught shows a faulty class or harness. */
+  static boolean spoilsRun(Throwable caught) {
+    Throwable root = rootOf(caught);
+    return root instanceof LinkageError || root instanceof RuntimeException && isFromHarness(root);
+  }
+
+  /** Decides by the innermost frame outside the libraries. An ApiException has no frames. */
+  private static boolean isFromHarness(Throwable root) {
     for (StackTraceElement frame : root.getStackTrace()) {
       String name = frame.getClassName();
       if (name.startsWith("kafka.") || name.startsWith("org.apache.kafka.")) {
-        return true;
-      }
-      if (name.startsWith("faultline.")) {
         return false;
       }
+      if (name.startsWith("faultline.")) {
+        return true;
+      }
     }
-    // These have no stack trace.
-    return root instanceof ApiException;
+    return false;
   }
 
   /** Describes a failure that is no finding about Kafka. */

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -15,6 +16,7 @@ import org.slf4j.helpers.MessageFormatter;
 public final class KafkaLog {
   private static final String SCRATCH =
       Pattern.quote(Path.of("").toAbsolutePath().toString()) + "/\\d+";
+  private static final List<String> LEVELS = List.of("info", "warn", "error");
   private static final StringBuffer LINES = new StringBuffer();
   private static boolean isEnabled;
 
@@ -22,23 +24,29 @@ public final class KafkaLog {
 
   /** Returns a logger. */
   public static Logger logger(String name) {
-    InvocationHandler handler =
-        (proxy, method, arguments) ->
-            switch (method.getName()) {
-              case "isTraceEnabled", "isDebugEnabled" -> false;
-              case "isInfoEnabled", "isWarnEnabled", "isErrorEnabled" -> isEnabled;
-              case "getName", "toString" -> name;
-              case "info", "warn", "error" -> {
-                if (isEnabled) {
-                  append(name, method, arguments);
-                }
-                yield null;
-              }
-              default -> null;
-            };
+    InvocationHandler handler = (proxy, method, arguments) -> invoke(name, method, arguments);
     return (Logger)
         Proxy.newProxyInstance(
             Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, handler);
+  }
+
+  private static Object invoke(String logger, Method method, Object[] arguments) {
+    if (LEVELS.contains(method.getName())) {
+      // Kafka logs many exceptions and continues, so this one would show only as its misbehaviour.
+      if (arguments[arguments.length - 1] instanceof Throwable e && Failures.spoilsRun(e)) {
+        EventLoop.current().abort(e);
+      }
+      if (isEnabled) {
+        append(logger, method, arguments);
+      }
+    }
+    return switch (method.getName()) {
+      case "isTraceEnabled", "isDebugEnabled" -> false;
+      case "isInfoEnabled", "isWarnEnabled" -> isEnabled;
+      case "isErrorEnabled" -> true;
+      case "getName", "toString" -> logger;
+      default -> null;
+    };
   }
 
   private static void append(String logger, Method method, Object[] arguments) {
