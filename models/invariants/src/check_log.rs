@@ -378,8 +378,8 @@ impl Permit {
                  requested voter change; no leader can be elected and no voter can be added or removed (KIP-853)"
             }
             Self::LossyTarget => {
-                "known hazard: the target lost mirrored records, and MirrorMaker 2 rewinds a group only if it \
-                 rewound at the source"
+                "known hazard: the target lost mirrored records or checkpoints, and MirrorMaker 2 rewinds a group \
+                 only if it rewound at the source"
             }
             Self::NoSurvivingQuorum => "a permanent fault left no connected majority of the voters",
             Self::TooFewSurvivingReplicas => {

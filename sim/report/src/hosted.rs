@@ -14,8 +14,33 @@ pub const FLAG: &str = "--kafka-jars";
 /// The commands that take it.
 pub const COMMANDS: [&str; 6] = ["run", "fuzz", "replay", "shrink", "explain", "report"];
 
-/// The clause that replaces the attribution of a violation to known bugs.
-pub(crate) const UNTESTED_BUGS: &str = "Known bugs are untested, as Kafka's code has no bug flags";
+/// Parts of the messages of the exceptions that Kafka 4.4.0 is known to throw, each with its condition.
+const KNOWN_EXCEPTIONS: [(&str, &str); 2] = [
+    (
+        "inconsistent with current leader OptionalInt.empty and epoch 0",
+        "a former leader restarts with an empty disk, and another controller still names it as the leader",
+    ),
+    (
+        "and the voters VoterSet(voters={})",
+        "a controller with an empty disk gets a resigning leader's EndQuorumEpoch, which has no address",
+    ),
+];
+
+/// Returns the cause of a violation that no known bug is suspected of.
+pub(crate) fn unknown_cause(invariant: &str) -> String {
+    let hint = if has_patches() {
+        "Replay the run without the patch, to see whether the patch causes it"
+    } else {
+        "Known bugs are untested, as Kafka's code has no bug flags"
+    };
+    format!("{invariant}: cause unknown. {hint}.")
+}
+
+/// Returns the cause of an exception, given its first line, if the unmodified release is known to throw it.
+pub fn known_exception(line: &str) -> Option<String> {
+    let (_, condition) = KNOWN_EXCEPTIONS.iter().find(|(message, _)| line.contains(message))?;
+    Some(format!("Kafka 4.4.0 is known to throw this if {condition}."))
+}
 
 /// The jars as the user gave them. A scenario has only their hashes.
 #[derive(Debug)]

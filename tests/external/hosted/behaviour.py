@@ -98,6 +98,10 @@ class Behaviour(unittest.TestCase):
             patched = patch(self.directory / thrown, "org.apache.kafka.raft.KafkaRaftClient", "pollLeader", code)
             self.assertRegex(self.call(status, command("run", "--seed=1", patched=patched)), expected)
 
+    def test_an_exception_of_the_unmodified_release_is_named(self) -> None:
+        printed = self.call(1, command("run", "controllers-without-volumes", "--seed=1", "--rate=4"))
+        self.assertRegex(printed, "(?s)KAFKA-EXCEPTION.*known to throw this if a former leader")
+
     def test_a_linkage_error_that_kafka_catches_gives_no_verdict(self) -> None:
         code = "if ($1 != null) throw new NoSuchMethodError();"
         patched = patch(self.directory, "kafka.cluster.Partition", "appendRecordsToLeader", code)

@@ -71,9 +71,15 @@ class Commands(unittest.TestCase):
             (answer["answer"], answer["reproduced"], answer["differing_files"]), ("reproduced", 8, [patched])
         )
 
+    def test_an_allowed_loss_is_reproduced_only_by_a_loss(self) -> None:
+        words = ("run", "small.yaml", "--seed", "0", "--fault", "lose-disk broker1 at 5s for 1s", "--record", "a.flt")
+        self.assertIn("DEGRADED  DATA LOSS", self.sim(0, *words))
+        self.assertRegex(self.hosted(0, "replay", "a.flt"), "^reproduced: lost-records")
+
     def test_a_campaign_runs_on_the_jars(self) -> None:
         self.hosted(0, "fuzz", "small.yaml", "--profile", "wan", "--seeds", "0..2", "--jobs", "1", "--out", "out")
         self.assertIn("kafka_code: both", self.read("out/campaign.json"))
+        self.assertIn("2 schedules", self.hosted(0, "merge", "out", "--out", "merged"))
 
 
 if __name__ == "__main__":

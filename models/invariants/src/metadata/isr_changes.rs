@@ -48,7 +48,8 @@ impl IsrChanges {
     ) {
         check_log.record_checks(Invariant::SuccessMeansStored, 1);
         let stored = self.stored[partition].iter().rfind(|(stored, _)| *stored == version).map(|(_, isr)| isr);
-        if stored == Some(isr) {
+        // Kafka's leader keeps its ISR as a set.
+        if stored.is_some_and(|stored| stored.len() == isr.len() && isr.iter().all(|member| stored.contains(member))) {
             return;
         }
         check_log.record_violation(Invariant::SuccessMeansStored, None, views.at, views.process, || {

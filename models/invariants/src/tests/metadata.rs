@@ -92,11 +92,11 @@ pub(super) const CASES: &[Case] = &[
             h.state(Some(1), 0, &[1, 2]);
             answer(h, &[1, 3], Some(1));
         },
-        // Legal: the ISR was stored, but has been replaced since.
+        // Legal: the ISR was stored in another order, and has been replaced since.
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.state(Some(1), 0, &[1]);
-            answer(h, &[1, 2], Some(1));
+            answer(h, &[2, 1], Some(1));
         },
     ),
     (

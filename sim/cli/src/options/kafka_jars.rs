@@ -20,6 +20,12 @@ pub(crate) const ID: &str = "kafka_jars";
 /// The default scenario with jars, since Kafka 4 has no ZooKeeper mode.
 const DEFAULT_SCENARIO: &str = "three-zones";
 
+/// Records per second on an imported cluster. Each record costs about a millisecond on Kafka's code.
+const ASSUMED_RATE: u32 = 20;
+
+/// The number of records from which a run takes long enough for a note.
+const MANY_RECORDS: u64 = 10_000;
+
 /// Returns the option, for which the released argument types have no field.
 pub(crate) fn flag() -> Arg {
     let help = format!(
@@ -83,6 +89,14 @@ impl KafkaJars {
         }
 
         if self.hosting.get().is_none() {
+            let rate = scenario.workload.records_per_second;
+            let seconds = (scenario.phases.warm_up + scenario.phases.faults).as_ms() / 1_000;
+            // A campaign has no schedule yet, and lightens its own load.
+            if u64::from(rate) * seconds > MANY_RECORDS && !schedule.faults.is_empty() {
+                output::print_stderr(format_args!(
+                    "note: {rate} records/s are slow on Kafka's code; a run with `--rate {ASSUMED_RATE}` is much faster"
+                ));
+            }
             let hosting = faultline_hosted::install(jars, jobs, abort).map_err(|error| bad_set_up(&error))?;
             self.hosting.get_or_init(|| hosting);
         }
@@ -104,6 +118,21 @@ impl Drop for KafkaJars {
             }
             Err(error) => output::print_stderr(format_args!("warning: cannot check that the patches ran: {error}")),
         }
+    }
+}
+
+/// Replaces an import's assumptions about the release and the load, if there are jars.
+pub(crate) fn revise_assumptions(scenario: &mut Scenario, remarks: &mut Vec<String>, invocation: &Invocation) {
+    if invocation.jars.given().is_none() {
+        return;
+    }
+    for remark in remarks.iter_mut().filter(|remark| remark.starts_with("assumed:") && remark.contains(" known bugs")) {
+        *remark = format!("assumed: Kafka {RELEASE}, as in the jars");
+    }
+    let rate = &mut scenario.workload.records_per_second;
+    if *rate > ASSUMED_RATE && !invocation.typed.has("rate") {
+        *rate = ASSUMED_RATE;
+        remarks.push(format!("assumed: {ASSUMED_RATE} records/s, to keep Kafka's code fast (change with --rate)"));
     }
 }
 

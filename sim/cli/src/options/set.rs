@@ -209,6 +209,9 @@ impl ClusterArgs {
         let mut chosen = rest.choose_as_written(named, default, invocation)?;
         chosen.words.extend(flags.iter().flat_map(|(flag, (_, value))| [(*flag).to_owned(), value.clone()]));
         chosen.words.extend(set.words());
+        if self.has_files(invocation) {
+            super::kafka_jars::revise_assumptions(&mut chosen.scenario, &mut chosen.remarks, invocation);
+        }
         let mut before = chosen.scenario.clone();
         let source = named.unwrap_or(default);
         let has_source = !is_experiment

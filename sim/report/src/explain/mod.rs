@@ -4,6 +4,7 @@ mod events;
 mod necessary;
 mod paths;
 
+use faultline_analysis::checks::checker::in_order;
 use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::record::{Affected, Tracer};
@@ -169,6 +170,12 @@ impl<'a> Explanation<'a> {
         if self.violates_invariant() || affected.is_none() && !traces.is_split_brain {
             let chain = if self.invariant().is_some() { events::chain(self.plan, violation) } else { Vec::new() };
             out += &events::events(self.plan, needed, &chain, &self.timeline, violation);
+            // No known bug describes a violation in Kafka's own code, so its developer needs the state.
+            if self.result.code.is_some()
+                && let Some((_, first)) = in_order(&self.finished.judgement).first()
+            {
+                out += &format!("\nState at the violation\n  {}\n", first.state);
+            }
         }
         out
     }

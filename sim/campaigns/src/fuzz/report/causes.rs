@@ -7,7 +7,7 @@ use faultline_audit_core::advice;
 use faultline_invariants::Invariant;
 use faultline_record::file;
 use faultline_record::threads::with_threads;
-use faultline_report::hosted::is_hosted;
+use faultline_report::hosted::{is_hosted, known_exception};
 use faultline_report::plan::Plan;
 use faultline_report::rerun::{Budget, bugs};
 use faultline_report::result::RunResult;
@@ -42,7 +42,10 @@ pub(super) fn of_violations(groups: &[Group], replays: Replays<'_>, jobs: usize)
         };
         (group.smallest, cause.unwrap_or_else(|why| format!("{}: cause unknown ({why}).", group.law)))
     };
-    with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect())
+    let mut causes: BTreeMap<_, _> =
+        with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect());
+    causes.extend(groups.iter().filter_map(|group| Some((group.smallest, known_exception(&group.what)?))));
+    causes
 }
 
 /// Returns the hosts and sites that the faults of each group's smallest seed affected, where it can be rerun.

@@ -15,7 +15,9 @@ use faultline_hosted::{Jars, RELEASE, with_kafka_log};
 use faultline_record::record::{Checkpoint, Record};
 use faultline_report::plan::Plan;
 use faultline_report::recording::ReplayFile;
+use faultline_report::result::answer::Status;
 use faultline_report::result::outcome::{Reporter, RunReport};
+use faultline_report::result::{Kind, RunResult};
 use faultline_report::text::command::command;
 use faultline_report::text::summary::Summary;
 use faultline_report::{hosted, text};
@@ -149,14 +151,16 @@ impl Trial {
     fn run(file: &ReplayFile, plan: &Plan, invocation: &Invocation, is_enough: fn(&Attempt) -> bool) -> Self {
         let id = file.record.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
         let expected = Expected { id: id.to_owned(), gates: file.gates };
-        let mut shown = Attempt::new(plan, &expected);
+        let effect = Effect::of(file);
+        let mut shown = Attempt::new(plan, &expected).compared_with(effect.as_ref());
         let mut tried = 1;
         let mut reproduced = u64::from(shown.answer == Answer::Reproduced);
 
         while tried < SEEDS && !is_enough(&shown) {
             // The warm-up decides which servers lead, so its seed varies too.
             let [start_up, faults] = [plan.seeds.start_up, plan.seeds.faults].map(|seed| seed.wrapping_add(tried));
-            let attempt = Attempt::new(&Plan { seeds: Seeds { start_up, faults }, ..plan.clone() }, &expected);
+            let attempt = Attempt::new(&Plan { seeds: Seeds { start_up, faults }, ..plan.clone() }, &expected)
+                .compared_with(effect.as_ref());
             tried += 1;
             reproduced += u64::from(attempt.answer == Answer::Reproduced);
             if attempt.rank() > shown.rank() {
@@ -210,6 +214,31 @@ fn free_name(original: &Path, record: &Record) -> PathBuf {
     path
 }
 
+/// The worst effect in a recording that failed no check.
+enum Effect {
+    Harmless,
+    Degraded(Kind),
+    /// Only a rerun gives the effects, and that takes the recording's build and jars.
+    Unknown,
+}
+
+impl Effect {
+    fn of(file: &ReplayFile) -> Option<Self> {
+        if file.record.outcome.violation.is_some() {
+            return None;
+        }
+        if hosted::is_hosted(&file.record.scenario) {
+            return Some(Self::Unknown);
+        }
+        let (finished, result) = RunResult::of_run(file.plan().begin());
+        Some(match result.status() {
+            _ if finished.outcome != file.record.outcome => Self::Unknown,
+            Status::Pass => Self::Harmless,
+            _ => Self::Degraded(result.findings()[0].kind),
+        })
+    }
+}
+
 /// The run of one seed.
 struct Attempt {
     plan: Plan,
@@ -221,6 +250,8 @@ struct Attempt {
     evidence: String,
     /// Whether it has the recorded result, and no other failure before it.
     is_exact: bool,
+    /// Whether it is degraded, and the recording is not known to be.
+    is_worse: bool,
 }
 
 impl Attempt {
@@ -232,7 +263,7 @@ impl Attempt {
             return Self { answer: Answer::NotObservable, evidence, ..first };
         }
 
-        // Another violation has stopped the run. Real hosts would go on, and might yet show the recorded one.
+        // Another violation has stopped the run. Real hosts would continue, and might yet show the recorded one.
         if first.answer != Answer::Reproduced && first.finished.judgement.ended_early && expected.id != PASSED {
             return Self::finish(plan.begin().beyond_violations(), plan, expected);
         }
@@ -248,7 +279,27 @@ impl Attempt {
         let (answer, evidence) = look_for(expected, &finished, &report.result);
         let first = finished.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
         let is_exact = answer == Answer::Reproduced && first == expected.id;
-        Self { plan: plan.clone(), finished, checkpoints, report, log, answer, evidence, is_exact }
+        Self { plan: plan.clone(), finished, checkpoints, report, log, answer, evidence, is_exact, is_worse: false }
+    }
+
+    /// Compares the effects if no check failed in either run, since an allowed loss is no pass.
+    fn compared_with(self, recorded: Option<&Effect>) -> Self {
+        let (Some(recorded), None) = (recorded, self.violation()) else { return self };
+        let mut harms = self.report.result.findings().iter().filter(|finding| finding.status != Status::Pass);
+        let is_worse = !matches!(recorded, Effect::Degraded(_)) && harms.clone().next().is_some();
+        let (is_exact, evidence) = match recorded {
+            Effect::Degraded(kind) => match harms.find(|harm| harm.kind == *kind) {
+                Some(harm) => (true, format!("{}: {}", kind.id(), harm.text)),
+                None => (false, format!("the recorded run had {}, and Kafka's code did not", kind.id())),
+            },
+            Effect::Harmless => match harms.next() {
+                Some(harm) => (false, format!("the recorded run passed, but Kafka's code had {}", harm.kind.id())),
+                None => (true, self.evidence),
+            },
+            Effect::Unknown => (true, format!("{}; losses and stalls were not compared", self.evidence)),
+        };
+        let answer = if is_exact { Answer::Reproduced } else { Answer::NotReproduced };
+        Self { answer, evidence, is_exact, is_worse, ..self }
     }
 
     fn violation(&self) -> Option<&str> {
@@ -256,9 +307,10 @@ impl Attempt {
     }
 
     /// Orders the runs by how much they show. No passing seed hides a failing one.
-    fn rank(&self) -> [bool; 4] {
+    fn rank(&self) -> [bool; 5] {
         [
             self.violation().is_some(),
+            self.is_worse,
             self.answer == Answer::Reproduced,
             self.is_exact,
             self.answer != Answer::NotObservable,

@@ -108,8 +108,16 @@ pub(crate) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
     let results = &finished.judgement;
     let mut causes = Vec::new();
     if let Some((report, violation)) = in_order(results).first() {
-        let bugs = if hosted::is_hosted(scenario) { hosted::UNTESTED_BUGS } else { "Known bugs are untested" };
-        causes.push(unknown_cause(report.name, violation.at, bugs));
+        causes.push(if hosted::is_hosted(scenario) {
+            Cause::new(CauseId::Violation, Symptom::Violation, violation.at, hosted::unknown_cause(report.name))
+        } else {
+            unknown_cause(report.name, violation.at, "Known bugs are untested")
+        });
+    }
+    if let Some(exception) = Exception::if_first(results)
+        && let Some(text) = hosted::known_exception(exception.what)
+    {
+        causes.insert(0, Cause::new(CauseId::Violation, Symptom::Violation, exception.at, text));
     }
     if let Some(guests) = &results.guests {
         causes.extend(super::guests::cause(guests, results));
