@@ -28,6 +28,7 @@ pub mod shared_vec;
 pub mod socket;
 pub mod sorted_map;
 pub mod sorted_set;
+pub mod supervisor;
 pub mod time;
 pub mod waits;
 pub mod zk;

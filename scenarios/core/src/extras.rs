@@ -7,7 +7,9 @@
 //! |---|---|---|
 //! | A cluster's starting state | A hidden field of its first broker's configuration | [`start_state`] |
 //! | `strict_isr` | A hidden field of each broker's configuration | [`strict_isr`] |
+//! | `start.recovery_rate` | A hidden field of each broker's configuration | [`recovery_rate`] |
 //! | The parts that run Kafka's own code | A hidden field of each broker's configuration | [`kafka_code`] |
+//! | The supervisor's timers | A hidden field of each broker's configuration | [`supervision`] |
 //! | Bounds on a verdict's figures | Checks of guests' metrics, in a form that no file can state | [`FigureBound::load`], [`FigureBound::store`] |
 //! | Annotations of a served session | Requests of client 65535 in its journal | [`Annotation`](faultline_types::journal::Annotation) |
 //! | Notes on a run on real hosts | Lines of the description; a history file has a field for them | `faultline_bridge::observe::notes` |
@@ -19,6 +21,7 @@ use std::sync::Arc;
 
 use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::kafka::start::StartState;
+use faultline_types::supervisor::Supervision;
 use faultline_types::time::Span;
 
 #[cfg(doc)]
@@ -52,6 +55,18 @@ pub(crate) fn set_strict_isr(kafka: &mut Kafka, is_strict: bool) {
     }
 }
 
+/// Returns the value of a cluster's key `start.recovery_rate`.
+pub fn recovery_rate(kafka: &Kafka) -> Option<u64> {
+    kafka.brokers.iter().find_map(|broker| broker.config.recovery_rate.0)
+}
+
+/// Sets `start.recovery_rate`.
+pub(crate) fn set_recovery_rate(kafka: &mut Kafka, rate: Option<u64>) {
+    for broker in &mut kafka.brokers {
+        broker.config.recovery_rate.0 = rate;
+    }
+}
+
 /// Returns the parts of a cluster that run Kafka's own code, if any do.
 pub fn kafka_code(kafka: &Kafka) -> Option<&KafkaCode> {
     kafka.brokers.iter().find_map(|broker| broker.config.code.0.as_deref())
@@ -62,6 +77,19 @@ pub fn set_kafka_code(kafka: &mut Kafka, code: Option<KafkaCode>) {
     let code = code.map(Arc::new);
     for broker in &mut kafka.brokers {
         broker.config.code.0.clone_from(&code);
+    }
+}
+
+/// Returns the timers of a cluster's supervisors, if the scenario states any.
+pub fn supervision(kafka: &Kafka) -> Option<&Supervision> {
+    kafka.brokers.iter().find_map(|broker| broker.config.supervision.0.as_deref())
+}
+
+/// Replaces the timers of a cluster's supervisors. The default value removes them.
+pub fn set_supervision(kafka: &mut Kafka, supervision: Supervision) {
+    let stored = (supervision != Supervision::default()).then(|| Arc::new(supervision));
+    for broker in &mut kafka.brokers {
+        broker.config.supervision.0.clone_from(&stored);
     }
 }
 

@@ -50,6 +50,7 @@ pub mod settings;
 pub mod standby;
 pub mod start;
 pub mod strict_isr;
+pub mod supervisor;
 pub mod swarm;
 pub mod topology;
 mod transactions;

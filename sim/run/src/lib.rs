@@ -15,4 +15,6 @@ mod member;
 mod meter;
 mod monitor;
 pub mod run;
+mod sizes;
+mod supervisor;
 pub mod transfer;

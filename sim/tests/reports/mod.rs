@@ -10,3 +10,4 @@ mod read_outages;
 mod recomputed_summary;
 mod reruns;
 mod stories;
+mod supervisor;

@@ -210,6 +210,12 @@ options! {
         /// The parts of the whole cluster that run Kafka's own code.
         #[doc(hidden)]
         code: crate::fingerprint::Unhashed<Option<std::sync::Arc<super::hosted::KafkaCode>>>;
+        /// The timers of the supervisors of the whole cluster, which no model reads.
+        #[doc(hidden)]
+        supervision: crate::fingerprint::Unhashed<Option<std::sync::Arc<crate::supervisor::Supervision>>>;
+        /// The scenario's key `start.recovery_rate`.
+        #[doc(hidden)]
+        recovery_rate: crate::fingerprint::Unhashed<Option<u64>>;
         /// The facts that a run derives from its scenario for every server.
         #[doc(hidden)]
         #[serde(skip)]

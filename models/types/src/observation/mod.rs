@@ -1045,6 +1045,11 @@ observations! {
             /// The event.
             event: crate::kafka::migration::MigrationEvent,
         } = 240,
+        /// An action of the kubelet or of systemd on this broker or controller.
+        Supervisor {
+            /// The action.
+            event: Box<crate::supervisor::SupervisorEvent>,
+        } = 247,
     }
 
     /// Users' own programs.

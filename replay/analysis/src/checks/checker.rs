@@ -28,6 +28,7 @@ use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::observation::{Observation, Observed};
+use faultline_types::supervisor::SupervisorEvent;
 use faultline_types::time::{Instant, Span};
 
 use super::clock_steps::ClockSteps;
@@ -50,6 +51,8 @@ pub struct RunChecker {
     limit: Option<Span>,
     /// Time by which the recovery phase may outlast the invariants' deadline.
     grace: Span,
+    /// Whether a node never came back, although no permanent fault had hit it.
+    has_abandoned_node: bool,
     /// The `wait` steps of the schedule. They disturb nothing, so recovery is not measured from their end.
     waits: Vec<FaultId>,
     quiet: Option<Instant>,
@@ -235,6 +238,7 @@ impl RunChecker {
             hold: scenario.phases.quiet_hold,
             limit: scenario.phases.quiet_limit,
             grace: Span::ZERO,
+            has_abandoned_node: false,
             waits: Vec::new(),
             quiet: None,
             held_since: None,
@@ -329,6 +333,11 @@ impl RunChecker {
             }
         }
         self.checker.observe(seen);
+        if matches!(&seen.what, Observation::Supervisor { event } if **event == SupervisorEvent::Abandoned) {
+            // The settings are to blame and not Kafka, so the invariants concern the other nodes.
+            self.has_abandoned_node |= !self.is_lost(seen.process);
+            mark_stopped(self, seen.at, vec![seen.process]);
+        }
         if let Some(steps) = &mut self.clock_steps {
             steps.observe(seen);
         }
@@ -450,6 +459,9 @@ impl RunChecker {
             self.recovery.relapse();
         }
         let mut recovered = self.recovery.finish(!ended_early);
+        if self.has_abandoned_node {
+            recovered.took = None;
+        }
         let (whole, _) = self.checker.controller_count().times(now);
         let controllers = self.checker.controller_count().sum();
         let store = *self.checker.store_summary();

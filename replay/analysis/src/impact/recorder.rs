@@ -28,15 +28,18 @@ use super::halts::Halts;
 use super::handover::Handover;
 use super::loss::LossCauses;
 use super::mirrors::Flow;
+use super::obstacle::Obstacle;
 use super::open::WorkloadEnd;
 use super::parts::{CauseTable, TypedCause};
 use super::reads::{HasRead, Reads};
 use super::records::{Account, RecordLedger};
 use super::served::Review;
+use super::sizes::SizeLog;
 use super::slow::Promptness;
 use super::stall::{self, Episodes, SAMPLE, Samples};
 use super::state::State;
 use super::steps::{self, Steps};
+use super::supervisor::{Trouble, Troubles};
 use super::transactions::{TransactionRecorder, is_of_transaction};
 use super::wording::absent;
 use super::writes::Writes;
@@ -100,6 +103,7 @@ struct Cluster {
     latest_loss: Option<Loss>,
     deletions: Deletions,
     halts: Halts,
+    troubles: Troubles,
     followers: SlowFollowers,
     transactions: TransactionRecorder,
     /// Moment, producer and error of the first failed send of each kind.
@@ -138,6 +142,7 @@ impl Recorder {
                 latest_loss: None,
                 deletions: Deletions::default(),
                 halts: Halts::default(),
+                troubles: Troubles::default(),
                 followers: SlowFollowers::default(),
                 transactions: TransactionRecorder::default(),
                 first_failures: Vec::new(),
@@ -239,6 +244,10 @@ impl Recorder {
             Some(stalls) => writes.with_stalls(stalls.into_iter().map(|(stall, _)| stall).collect()),
             None => writes.clone(),
         }
+    }
+
+    pub(super) fn states(&self) -> impl Iterator<Item = &State> {
+        self.clusters.all().iter().map(|cluster| &cluster.state)
     }
 
     fn early_deletions(&self) -> Vec<EarlyDeletion> {
@@ -441,6 +450,13 @@ pub fn deleted_early(recorder: &Recorder) -> u64 {
     recorder.early_deletions().iter().map(|deletion| deletion.records).sum()
 }
 
+/// Returns the crash loops and the shutdowns that were cut short, the endless loops first.
+pub fn supervisor_troubles(recorder: &Recorder) -> Vec<Trouble> {
+    let mut all = Vec::from_iter(recorder.clusters.all().iter().flat_map(|cluster| cluster.troubles.all()).cloned());
+    all.sort_by_key(|trouble| (!trouble.is_endless, !trouble.is_crash_loop()));
+    all
+}
+
 /// Makes a recorder only measure from now on. Its figures stay the same, but its causes are of no use.
 pub fn stop_diagnosing(recorder: &mut Recorder) {
     for cluster in recorder.clusters.all_mut() {
@@ -461,7 +477,9 @@ fn unsettled(state: &State, impact: &mut Impact) -> Vec<TypedCause> {
     let mut reasons: ChunkedMap<CauseId, Reason> = ChunkedMap::new();
     for id in state.operated_partitions() {
         let is_moving = state.operations.metadata.assignment(id).is_some_and(|it| it.is_moving());
-        let reason = diagnosis.missing_replica(id).filter(|it| is_moving || matches!(it, Reason::Operation(_)));
+        let is_of_step =
+            |reason: &Reason| matches!(reason, Reason::Operation(it) if !matches!(it, Obstacle::Size { .. }));
+        let reason = diagnosis.missing_replica(id).filter(|it| is_moving || is_of_step(it));
         impact.open_reassignments += u64::from(is_moving);
         impact.impaired_partitions += u64::from(!is_moving && reason.is_some());
         if let Some(reason) = reason {
@@ -510,6 +528,7 @@ impl Cluster {
             self.commits.on_change(change, seen.at);
         }
         self.writes.observe(seen);
+        self.troubles.observe(seen, &self.state);
         self.blocked.observe(seen, &self.state);
         self.reads.observe(seen, &self.state);
         self.commits.observe(seen, &self.state);
@@ -547,6 +566,7 @@ impl Cluster {
         self.state.now = now;
         if let Some(facts) = facts {
             self.state.faults.sample(facts, &self.state.deployment, now);
+            SizeLog::sample(&mut self.state, facts);
         }
         let diagnosis = Diagnosis::with_facts(&self.state, facts);
         let ledger = self.metrics.losses().ledger();
@@ -712,6 +732,7 @@ impl Cluster {
                 impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count());
             }
         }
+        causes.extend(SizeLog::unfinished(state));
         causes.extend(unsettled(state, impact));
         let losses = self.metrics.losses();
         causes.extend(self.transactions.finish(

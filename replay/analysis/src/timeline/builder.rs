@@ -480,6 +480,7 @@ fn has_own_line(what: &Observation) -> bool {
             | Observation::MetadataSnapshotLoaded { .. }
             | Observation::RegistrationFailed { .. }
             | Observation::ControlledShutdownBegin
+            | Observation::Supervisor { .. }
             | Observation::ControlledShutdownEnd { .. }
             | Observation::LogsClosed { .. }
             | Observation::LogRecoveryBegin { .. }

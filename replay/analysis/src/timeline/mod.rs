@@ -19,6 +19,7 @@ pub mod repeats;
 pub mod roles;
 pub mod scope;
 pub mod sessions;
+pub mod supervisor;
 pub mod topics;
 pub mod transactions;
 

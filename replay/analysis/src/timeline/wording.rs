@@ -321,6 +321,7 @@ fn process(who: &str, what: &Observation) -> Option<(&'static str, String)> {
     Some(match what {
         Observation::FaultBegin { fault, text, .. } => ("fault", format!("{fault} begins: {text}")),
         Observation::Guest { report } => super::guests::line(who, report),
+        Observation::Supervisor { event } => ("process", super::supervisor::line(who, **event)),
         Observation::Pause => ("process", format!("{who} is paused")),
         Observation::Resume => ("process", format!("{who} resumes")),
         Observation::Down { lossy, cause: DownCause::Exited(reason) } => {

@@ -47,7 +47,7 @@ pub enum Setting {
     PermittedLosses,
     /// An expected invariant violation, by index.
     KnownBreach(usize),
-    /// The restart policy.
+    /// The restart policy, and the supervisor's timers.
     Supervisor,
     /// Process start-up time.
     StartUp,
@@ -191,7 +191,10 @@ impl Setting {
             }
             Self::PermittedLosses => expect.permitted_losses = None,
             Self::KnownBreach(index) => remove(&mut expect.known_breaches, *index),
-            Self::Supervisor => scenario.supervisor = Restart::default(),
+            Self::Supervisor => {
+                crate::extras::set_supervision(&mut cluster.kafka, Default::default());
+                scenario.supervisor = Restart::default();
+            }
             Self::StartUp => (scenario.start_up, scenario.broker_start_up) = Default::default(),
             Self::Tcp => scenario.tcp = Tcp::default(),
             Self::Monitoring => scenario.monitoring = Monitoring::default(),

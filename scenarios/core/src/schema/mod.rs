@@ -6,6 +6,7 @@
 
 mod clients;
 mod faults;
+mod supervisor;
 mod values;
 
 use faultline_types::defect::{Defect, System};
@@ -43,14 +44,7 @@ pub fn schema() -> Json {
         ("expect", definition("expect")),
         ("mirrors", list(mirror())),
         ("monitoring", object([("interval", span()), ("timeout", span()), ("hosts", list(text("A host")))])),
-        (
-            "supervisor",
-            object([
-                ("restart", text("`never`, or the delay before a process that exited is restarted")),
-                ("start_up", range(Value::Span)),
-                ("broker_start_up", range(Value::Span)),
-            ]),
-        ),
+        ("supervisor", supervisor::section()),
         ("tcp", definition("tcp")),
         (
             "phases",
@@ -85,6 +79,7 @@ pub fn schema() -> Json {
         "kafka": kafka(),
         "workload": workload(),
         "start": start(),
+        "timers": supervisor::timers(),
         "expect": expect(),
         "metrics": object(Metric::WORDS.iter().map(|(word, metric)| (*word, bound(Gauge::Metric(*metric).unit())))),
         "netem": object(netem()),
@@ -291,6 +286,7 @@ fn start() -> Json {
     object([
         ("stopped", list(text("A broker, controller or ZooKeeper server"))),
         ("copy_rate", Value::RateOfBytes.schema()),
+        ("recovery_rate", Value::RateOfBytes.schema()),
         ("groups", each(object([("lag", whole()), ("stopped", yes_or_no())]))),
         ("partitions", each(partition)),
     ])

@@ -23,6 +23,7 @@ mod layout;
 mod options;
 mod schedule;
 mod sites;
+mod supervisor;
 mod topics;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -115,7 +116,7 @@ impl Scenario {
             let own =
                 general::values(CLUSTER_FIELDS, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
             let own = own.chain(topics::values(&one.workload)).chain(general::values(clients::FIELDS, &one));
-            let own = own.chain(hosted::value(&one));
+            let own = own.chain(hosted::value(&one)).chain(supervisor::values(&one));
             values.extend(own.map(|(key, value)| (format!("{prefix}{key}"), value)));
         }
         values
@@ -181,6 +182,7 @@ impl Scenario {
             let result = or_else(result, || general::set(clients::FIELDS, one, key, value));
             let result = or_else(result, || sites::set(one, key, value));
             let result = or_else(result, || hosted::set(one, key, value));
+            let result = or_else(result, || supervisor::set(one, key, value));
             match or_else(result, || topics::set(one, key, value)) {
                 Ok(()) => is_applied = true,
                 Err(why @ Refusal::NotApplicable(_)) => why_not = why,

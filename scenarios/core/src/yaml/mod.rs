@@ -19,6 +19,7 @@ pub mod phrase;
 mod root;
 mod spelling;
 mod start;
+mod supervisor;
 mod topics;
 mod topology;
 mod transactions;

@@ -96,9 +96,12 @@ fn read(item: &Item<'_>, file_name: &str) -> (Scenario, Vec<Census>) {
     // Rules that rest on an invalid cluster would only repeat its errors.
     for (id, section) in clusters::starts(&mut fields).into_iter().filter(|_| item.report.is_clean()) {
         let mut one = scenario.seen_from(id);
-        let state = start::read(&section, &one);
+        let state = start::read(&section, &mut one);
         crate::start::set(&mut one, state);
         scenario = one.seen_from(scenario.cluster_id);
+    }
+    if let Some(section) = fields.optional("supervisor").filter(|_| item.report.is_clean()) {
+        super::supervisor::read(&section, &mut scenario);
     }
     let targets = Targets::new(&scenario);
     let (faults, chaos) = fields.optional("schedule").map_or_else(Default::default, |item| targets.schedule(&item));
@@ -146,6 +149,10 @@ fn read_supervisor(item: &Item<'_>) -> (Restart, StartUp, Option<StartUp>) {
     };
     let all = start_up("start_up");
     let brokers = start_up("broker_start_up");
+    // The timers are read once the clusters are complete.
+    for name in super::supervisor::FIELDS {
+        fields.optional(name);
+    }
     fields.finish();
     (restart.unwrap_or_default(), all.unwrap_or_default(), brokers)
 }

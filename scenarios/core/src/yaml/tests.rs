@@ -368,7 +368,7 @@ fn one_pass_finds_all_errors_in_the_order_of_the_lines() {
         "supervisor: {restart: never}\ntcp: {rto_min: 100ms, retries2: 8}\nmonitoring: {interval: 10s, timeout: 5s, hosts: [kafka2, zk1]}\nphases: {warm_up: 20s",
         "supervisor: {restrt: never}\ntcp: {rto_min: 100, retries2: 300}\nmonitoring: {interval: 10s, timeout: 5s, hosts: [kafka2, zk1]}\nphase: {warm_up: 20s",
         &[
-            "32:14: supervisor.restrt: unknown field `restrt`; did you mean `restart`? Valid: restart, start_up, broker_start_up",
+            "32:14: supervisor.restrt: unknown field `restrt`; did you mean `restart`? Valid: restart, start_up, broker_start_up, brokers, controllers, nodes, clusters",
             "33:16: tcp.rto_min: `100` is not valid; expected a duration with a unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
             "33:31: tcp.retries2: `300` is not valid; expected a whole number from 0 to 255",
             "35:1: phase: unknown field `phase`; did you mean `phases`? Valid: name, description, topology, cluster, clusters, workload, expect, monitoring, supervisor, tcp, phases, demonstrates, not_simulated, mirrors, guests, guest_options, start, schedule, rollback, census",

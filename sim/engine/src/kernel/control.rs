@@ -84,6 +84,10 @@ impl<P: Process> Simulation<P> {
             }
             return;
         }
+        if let Some(is_requested) = &mut slot.start_request {
+            *is_requested = true;
+            return;
+        }
         let start = Event::Start { process: id, incarnation: slot.incarnation };
         match slot.random_start_up_time() {
             Span::ZERO => self.launch(id),
@@ -94,7 +98,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Runs a process whose start-up delay has passed.
-    fn launch(&mut self, id: ProcessId) {
+    pub(super) fn launch(&mut self, id: ProcessId) {
         let slot = &mut self.slots[usize::from(id.0)];
         if slot.run != RunState::Down || !self.hosts[usize::from(slot.host.0)].up {
             return;
@@ -384,6 +388,7 @@ impl<P: Process> Simulation<P> {
         if let RestartPolicy::After(delay) = slot.restart
             && !slot.held_down
             && slot.part_of.is_none()
+            && slot.start_request.is_none()
         {
             let delay = delay + slot.random_start_up_time();
             let start = Event::Start { process: id, incarnation: slot.incarnation };

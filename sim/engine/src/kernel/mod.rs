@@ -4,6 +4,7 @@
 //! A run is a pure function of the [`SimulationSpec`] and of the external operations and their times (`control`). A
 //! [`Simulation`] is a value, so a snapshot is a clone. `stream` drives the connections.
 
+pub mod bulk;
 mod busy;
 mod control;
 mod effect;
@@ -16,6 +17,7 @@ mod receive;
 pub(crate) mod slot;
 mod spec;
 mod stream;
+pub mod supervised;
 #[cfg(test)]
 mod tests;
 pub mod trace;

@@ -51,6 +51,8 @@ pub(crate) struct Slot<P: Process> {
     pub(crate) run: RunState,
     /// Whether automatic restarts are disabled.
     pub(crate) held_down: bool,
+    /// Whether a start has been requested of its external supervisor; `None` if it has none.
+    pub(crate) start_request: Option<bool>,
     /// Whether the process starts when its host boots.
     pub(crate) starts_at_boot: bool,
     pub(crate) incarnation: u32,
@@ -90,6 +92,7 @@ impl<P: Process> Slot<P> {
             start_up: spec.start_up,
             run: RunState::Down,
             held_down: false,
+            start_request: None,
             starts_at_boot: false,
             incarnation: 0,
             last_seen_time: Instant::ZERO,

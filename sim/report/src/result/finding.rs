@@ -262,6 +262,12 @@ kinds! {
     LOST_COPIES = "lost-copies", LostRecords;
     /// A planned stop or restart took a partition offline or below min ISR.
     UNSAFE_STOP = "unsafe-stop", WriteOutage;
+    /// A node failed to start three times in a row, or reached its supervisor's start limit.
+    CRASH_LOOP = "crash-loop", NoRecovery;
+    /// A broker got SIGKILL because its shutdown outlasted the grace period.
+    SHUTDOWN_CUT_SHORT = "shutdown-cut-short", FailedStep;
+    /// A replica will never catch up, because new writes take all of a throttle, a link, a fetcher or a disk.
+    NEVER_CATCHES_UP = "never-catches-up", NoRecovery;
 }
 
 impl Kind {

@@ -34,9 +34,11 @@ use faultline_analysis::impact::open::{OpenOutages, WorkloadEnd};
 use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::records::Move;
 use faultline_analysis::impact::served::Review;
+use faultline_analysis::impact::sizes::{SizeLimit, SizeReport};
 use faultline_analysis::impact::slow::SlowWrites;
+use faultline_analysis::impact::supervisor::Trouble;
 use faultline_analysis::impact::{
-    Cause, Impact, Recorder, Relief, Symptom, deleted_early, finish_with_table, untested_faults,
+    Cause, Impact, Recorder, Relief, Symptom, deleted_early, finish_with_table, supervisor_troubles, untested_faults,
 };
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
@@ -50,7 +52,8 @@ use self::effects::transactions::TransactionMetrics;
 use self::effects::{applications, violations};
 use self::failover::Failover;
 pub use self::finding::{
-    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, UNSAFE_STOP,
+    CRASH_LOOP, EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES,
+    NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT, UNSAFE_STOP,
 };
 use self::gates::Gates;
 use self::guest_metrics::GuestMetrics;
@@ -93,6 +96,10 @@ pub struct RunResult {
     pub code: Option<Code>,
     /// The applications' failovers and failbacks.
     pub(crate) moves: Vec<Move>,
+    /// The nodes that their supervisors kept from starting or from shutting down.
+    troubles: Vec<Trouble>,
+    /// The recoveries and catch-ups that depend on the sizes of logs.
+    pub(crate) sizes: SizeReport,
     /// The paths, conditions and faults of the causes.
     pub(crate) table: CauseTable,
     /// The line under `Fix` in the first block, once the adviser has run.
@@ -113,7 +120,9 @@ impl RunResult {
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let consumption = Consumption::of(&recorder, finished.outcome.ended);
         let review = Review::of(&recorder);
+        let sizes = SizeReport::of(&recorder);
         let moves = Move::all(&recorder);
+        let troubles = supervisor_troubles(&recorder);
         let slow = SlowWrites::longest(&recorder);
         let slow_partition = SlowWrites::longest_of_partition(&recorder);
         let (misses, hits) = untested_faults(&recorder);
@@ -132,13 +141,16 @@ impl RunResult {
             findings.extend(effects::slow_partition(scenario, slow, &impact, &topics));
         }
         effects::add_lasting_harm(open, deleted, &mut findings);
+        effects::add_endless_copies(&sizes.never, &mut findings);
         findings.extend(effects::unsafe_stop(&impact, &table, &topics));
+        effects::supervisor::add_findings(&troubles, &mut findings);
         let denied = violations::name_denied(&finished.judgement, &mut findings);
         applications::add_findings(&review, &mut findings);
         findings.sort_by_key(|finding| Reverse(finding.status));
 
         let (mut causes, mut minor_causes) = causes::of(scenario, finished, &findings, &impact);
         applications::add_causes(&review, &findings, &mut causes, &mut minor_causes);
+        effects::supervisor::add_causes(&troubles, findings[0].kind, &mut causes);
 
         let guests = finished.judgement.guests.as_ref();
         let guests = guests.map(|guests| GuestMetrics::of(guests, scenario.has_cluster(), impact.summary.counts.sent));
@@ -150,6 +162,8 @@ impl RunResult {
             mirrors: consumption.mirrors,
             review,
             moves,
+            troubles,
+            sizes,
             denied,
             table,
             topics,
@@ -189,6 +203,8 @@ impl RunResult {
             code: None,
             failover: None,
             moves: Vec::new(),
+            troubles: Vec::new(),
+            sizes: SizeReport::default(),
             review: Review::default(),
             topics: TopicNames::default(),
             guests,
@@ -344,6 +360,16 @@ pub fn open_outages(result: &RunResult) -> OpenOutages {
 /// Returns the change that relieves the saturated connection of a cause, if it has one.
 pub fn relief(cause: &Cause, result: &RunResult) -> Option<Relief> {
     result.table.relief(cause)
+}
+
+/// Returns the limit of the log recovery or the catch-up that a cause describes.
+pub fn size_limit(cause: &Cause, result: &RunResult) -> Option<SizeLimit> {
+    result.table.parts(cause).size_limit
+}
+
+/// Returns the crash loops, and the shutdowns that were cut short.
+pub fn troubles(result: &RunResult) -> &[Trouble] {
+    &result.troubles
 }
 
 /// Sets the short form of the first tested fix, or the statement that there is none.

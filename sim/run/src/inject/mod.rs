@@ -29,6 +29,7 @@ pub(crate) use self::convert::netem;
 use self::operator::Operator;
 use crate::deploy::awaits_operator;
 use crate::member::{Member, Members};
+use crate::supervisor::Supervisors;
 use faultline_analysis::timeline::scope;
 
 /// Interval at which a restarting process is polled for its exit.
@@ -128,6 +129,8 @@ pub(crate) struct Injector {
     /// Pending changes of the metadata quorum's voters.
     voter_requests: ChunkedMap<usize, quorum::VoterRequest>,
     operators: ChunkedMap<ClusterId, Operator>,
+    /// The supervisors, through which faults and steps stop and start nodes.
+    pub(crate) supervisors: Supervisors,
 }
 
 /// A host's base value, with the contributions of the active faults.
@@ -195,6 +198,7 @@ impl Injector {
             cycles: ChunkedMap::new(),
             holds: waiting.map(|process| (Hold::Down(process.id), 1)).collect(),
             operators,
+            supervisors: Supervisors::default(),
             away: ChunkedMap::new(),
             busy: ChunkedMap::new(),
             room: ChunkedMap::new(),
@@ -248,7 +252,8 @@ impl Injector {
                 Step::Begin(index) => self.begin(index, sim, clusters.of(self.faults[index].cluster)),
                 Step::GraceOver(index, process) => {
                     if self.undo.contains_key(&index) {
-                        sim.kill(process);
+                        let grace = at - (self.start + self.faults[index].at);
+                        self.supervisors.kill_after(grace, process, sim);
                     }
                 }
                 Step::End(index) => self.end_fault(index, sim),
@@ -280,6 +285,7 @@ impl Injector {
     }
 
     fn begin(&mut self, index: usize, sim: &mut Simulation<Node>, cluster: &Member) {
+        self.supervisors.apply_grace(&mut self.faults[index], cluster);
         let (fault, scope) = self.announce(index, sim, cluster);
         let undo = self.apply(index, &fault, &scope, &cluster.scenario, &cluster.deployment, sim);
         self.undo.insert(index, undo);
@@ -339,6 +345,7 @@ impl Injector {
             Undo::Dir(process, dir) => sim.set_dir_failing(process, dir, false),
             Undo::OfflineDir(process) => {
                 if sim.is_up(process) && matches!(sim.process(process), Node::Broker(it) if it.has_offline_log_dir()) {
+                    self.supervisors.expect_restart(process);
                     sim.terminate(process);
                 }
             }

@@ -41,6 +41,8 @@ use crate::lead_in::LeadIn;
 use crate::member::{Members, Verdicts};
 use crate::meter::Meter;
 use crate::monitor::Monitors;
+use crate::sizes::Sizes;
+use crate::supervisor::Supervisors;
 
 /// Interval between checkpoints, and between checks of the liveness invariants.
 const CHECKPOINT_INTERVAL: Span = Span::from_secs(1);
@@ -61,6 +63,7 @@ pub struct Run {
     sim: WithGuests,
     injector: Injector,
     lead_in: LeadIn,
+    sizes: Sizes,
     bursts: Vec<BurstSender>,
     monitors: Vec<Monitors>,
     feeder: Option<Feeder>,
@@ -94,6 +97,7 @@ impl Clone for Run {
             sim: self.sim.clone(),
             injector: self.injector.clone(),
             lead_in: self.lead_in.clone(),
+            sizes: self.sizes.clone(),
             bursts: self.bursts.clone(),
             monitors: self.monitors.clone(),
             feeder: self.feeder.clone(),
@@ -196,6 +200,7 @@ impl Run {
         }
         deployment.combined().for_each(|(broker, controller)| sim.join(broker, controller));
         Self {
+            sizes: Sizes::new(&clusters, &sim, start),
             sim: WithGuests::new(sim, &scenario, &deployment, seeds),
             bursts: bursts(&clusters, schedule, start, start),
             feeder: Feeder::new(&scenario, &deployment),
@@ -280,7 +285,8 @@ impl Run {
     /// If a fault of the schedule starts in the past.
     #[must_use]
     pub fn with_schedule(&self, schedule: &Schedule) -> Self {
-        let injector = Injector::new(schedule, self.start(), &self.clusters);
+        let mut injector = Injector::new(schedule, self.start(), &self.clusters);
+        injector.supervisors.clone_from(&self.injector.supervisors);
         assert!(injector.next().is_none_or(|next| next >= self.now()), "the schedule must not start in the past");
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let next_phase_check = if self.phase == Phase::Faults { faults_end } else { self.next_phase_check };
@@ -427,13 +433,13 @@ impl Run {
     }
 
     fn run_until(&mut self, until: Instant, watcher: &mut dyn Observer) {
-        let Self { sim, clusters, injector, .. } = self;
+        let Self { sim, clusters, injector, sizes, .. } = self;
         let before = sim.events().queued;
         while let Some(at) = watcher.inspector().map(|it| it.next_inspection()).filter(|at| *at < until) {
             waits::enable(sim);
             sim.run_until(at, &mut CheckingObserver { clusters, watcher });
             if let Some(inspector) = watcher.inspector() {
-                inspector.inspect(&RunFacts { sim, injector });
+                inspector.inspect(&RunFacts { sim, injector, copies: sizes.copies() });
             }
         }
         sim.run_until(until, &mut CheckingObserver { clusters, watcher });
@@ -447,7 +453,9 @@ impl Run {
         let scrapes = self.monitors.iter().map(Monitors::next);
         [Some(self.next_phase_check), fault, self.lead_in.next(), self.feeder.as_ref().and_then(Feeder::next)]
             .into_iter()
+            .chain([self.sizes.next()])
             .chain(scrapes)
+            .chain([self.injector.supervisors.next()])
             .chain(self.bursts.iter().map(BurstSender::next))
             .flatten()
             .fold(self.next_checkpoint, Instant::min)
@@ -457,6 +465,8 @@ impl Run {
     fn act(&mut self, watcher: &mut dyn Observer, on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>) {
         self.lead_in.act(&mut self.sim, &mut self.clusters);
         self.inject();
+        self.sizes.act(&mut self.sim, &self.injector);
+        self.injector.supervisors.act(&mut self.sim);
         self.feeder.iter_mut().for_each(|feeder| feeder.act(&mut self.sim));
         self.bursts.iter_mut().for_each(|bursts| bursts.act(&mut self.sim));
         self.monitors.iter_mut().for_each(|monitors| monitors.act(&mut self.sim));
@@ -497,7 +507,7 @@ impl Run {
             self.extend_final_read();
             match self.phase {
                 Phase::StartUp => self.begin_faults(),
-                Phase::Faults if self.injector.is_operating() || self.awaits_copy() => {
+                Phase::Faults if self.injector.is_operating() || self.awaits_start() || self.awaits_copy() => {
                     self.faults_end = self.now() + CHECKPOINT_INTERVAL;
                     self.next_phase_check = self.faults_end;
                 }
@@ -526,12 +536,18 @@ impl Run {
     }
 
     fn awaits_copy(&self) -> bool {
-        self.lead_in.awaits_copy(&self.sim, self.start() + self.scenario.phases.faults)
+        let planned_end = self.start() + self.scenario.phases.faults;
+        self.lead_in.awaits_copy(&self.sim, planned_end) || self.sizes.is_busy(&self.sim, planned_end)
+    }
+
+    fn awaits_start(&self) -> bool {
+        self.injector.supervisors.awaits_start(&self.sim, self.injector.end())
     }
 
     fn begin_faults(&mut self) {
         self.lead_in.finish(&mut self.sim);
         self.clusters.faults_begin(self.now());
+        self.injector.supervisors = Supervisors::take_over(&self.clusters, &mut self.sim);
         if let Some(seed) = self.rekey.take() {
             self.sim.rekey(seed);
         }
@@ -547,6 +563,8 @@ impl Run {
 
     fn begin_recovery_phase(&mut self) {
         let now = self.now();
+        let calm = self.injector.end();
+        self.injector.supervisors.abandon_failed(&mut self.sim, calm);
         self.roll_back();
         self.clusters.recovery_begins(now);
         self.sim.enter_phase(guest::Phase::Recovery);

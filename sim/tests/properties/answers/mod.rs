@@ -11,8 +11,10 @@ mod fix;
 mod gates;
 mod mirrors;
 mod phrases;
+mod probes;
 mod question;
 mod quiet;
+mod sizes;
 
 use std::collections::BTreeMap;
 use std::env;
@@ -63,6 +65,23 @@ fn answers_about_mirrors_match_the_observations() {
         ("one-answer", agreement::check),
     ];
     fuzz(property_seeds(4, 48), mirrors::question, &properties);
+}
+
+#[test]
+fn answers_about_probes_follow_from_their_timers() {
+    let properties: [Property; 5] = [
+        ("probes", probes::check),
+        ("gates", gates::check),
+        ("fix", fix::check),
+        ("one-answer", agreement::check),
+        ("conservation", conservation::check),
+    ];
+    fuzz(property_seeds(6, 32), probes::question, &properties);
+}
+
+#[test]
+fn no_copy_is_faster_than_its_link_or_its_throttle() {
+    fuzz(property_seeds(6, 48), sizes::question, &[("speed", sizes::check_speed), ("never", sizes::check_never)]);
 }
 
 #[test]

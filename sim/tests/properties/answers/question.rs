@@ -19,6 +19,8 @@ use crate::properties::harness::Report;
 
 /// The file of an imported cluster.
 pub(super) const BASE: &str = "base.yaml";
+/// A scenario file with a schedule of its own, which a phrase would replace.
+pub(super) const SCHEDULED: &str = "scheduled.yaml";
 
 #[derive(Clone)]
 pub(super) struct Question {
@@ -38,10 +40,15 @@ pub(super) struct Answer(Rc<Report>);
 
 impl Question {
     pub(super) fn generate(seed: u64) -> Self {
+        Self::generate_as("answers", seed)
+    }
+
+    /// Like [`Self::generate`], in a directory with this name.
+    pub(super) fn generate_as(name: &str, seed: u64) -> Self {
         let random = &mut Random::new(seed, Purpose::Schedule, named("answers"));
         let mut cluster = Cluster::generate(random);
         cluster.vary(random);
-        let mut question = Self::about(&cluster, "answers", seed);
+        let mut question = Self::about(&cluster, name, seed);
         question.options.push(format!("--rate={}", random.within(3, 6)));
         question.faults = phrases::generate(&cluster, random);
         question.gates = Gate::generate(random);
@@ -97,7 +104,7 @@ impl Question {
     /// Returns the arguments, except for the seed.
     pub(super) fn arguments(&self) -> Vec<String> {
         let mut words = Vec::from_iter(self.faults.iter().flat_map(Phrase::flags));
-        if self.faults.is_empty() {
+        if self.faults.is_empty() && !self.options.iter().any(|option| option == SCHEDULED) {
             // Without any phrase, the seed would generate faults.
             words.push("--fault=wait until=reachable at 30s".to_owned());
         }

@@ -14,6 +14,7 @@ pub(crate) mod mode;
 mod parts;
 pub(super) mod producer_ids;
 mod requests;
+mod stage;
 #[cfg(test)]
 mod tests;
 mod to_controller;
@@ -42,6 +43,7 @@ pub use self::hosted::host_replicas;
 use self::mode::{Closing, Mode, ModeEvent};
 use self::parts::{Parts, Phase};
 use self::producer_ids::ProducerIdManager;
+pub use self::stage::{recovery, stage};
 use self::to_controller::ToController;
 use super::answers::Settled;
 use super::channel::{ChannelId, ChannelTimer, ConnInput};
@@ -172,6 +174,11 @@ pub fn replicas(broker: &Broker) -> &ReplicaManager {
     &broker.parts.replicas
 }
 
+/// Returns a broker's replicas, for the functions of [`super::replica::sizes`].
+pub fn replicas_mut(broker: &mut Broker) -> &mut ReplicaManager {
+    &mut broker.parts.replicas
+}
+
 /// Returns the metadata that a KRaft-mode broker's replicas have seen, and the offset after its last record.
 pub fn published_metadata(broker: &Broker) -> Option<(u64, &Image)> {
     match &broker.mode {
@@ -180,7 +187,7 @@ pub fn published_metadata(broker: &Broker) -> Option<(u64, &Image)> {
     }
 }
 
-/// Returns whether a running broker is copying data from before the run.
+/// Returns whether a running broker has just completed a copy of data from before the run.
 pub fn is_copying(broker: &Broker) -> bool {
     broker.parts.replicas.is_copying()
 }
@@ -381,7 +388,7 @@ impl Broker {
             // `run_cleanup` follows every input.
             Timer::DeleteRecords => {}
             Timer::Backlog if parts.phase.is_stopping() => {}
-            Timer::Backlog => parts.replicas.copy_backlogs(ctx, &parts.cache),
+            Timer::Backlog => parts.replicas.on_backlog_timer(ctx, &parts.cache),
             timer => mode.on_timer(ctx, parts, timer),
         }
     }

@@ -2,6 +2,7 @@
 //! shutdown.
 
 use faultline_types::id::{TopicId, TopicPartition};
+use faultline_types::kafka::log_size::{longest_thread, time_for};
 use faultline_types::observation::{Observation, ReplicaRole, TruncateReason};
 use faultline_types::process::DiskError;
 use faultline_types::time::Span;
@@ -11,7 +12,7 @@ use super::partition::{Partition, Wake};
 use super::small_files::new_log_bytes;
 use super::storage::{Flush, checkpointed};
 use super::{ReplicaManager, ReplicaTimer};
-use crate::messages::Ctx;
+use crate::messages::{Ctx, Timer};
 
 /// Exit reason when the last log directory fails (`LogManager.handleLogDirFailure` halts the JVM).
 pub(super) const LOG_DIRS_FAILED: &str = "all log directories have failed";
@@ -27,6 +28,13 @@ const META_BYTES: u64 = 100;
 /// documents no figure; this is our estimate for one busy core on lz4 batches. A slow disk can limit recovery further.
 const RECOVERY_RATE: u64 = 200_000_000;
 
+/// Steps per second in which data from before the run is read. A single request would block the disk for other
+/// processes, and would not notice a fault that begins later.
+const READS_PER_SECOND: u64 = 10;
+
+/// Bounds the stated sizes of a directory, so that their sum cannot overflow.
+const MAX_OLD_BYTES: u64 = 1 << 60;
+
 /// One of `log.dirs`.
 #[derive(Clone, Debug, Hash)]
 struct Dir {
@@ -36,10 +44,14 @@ struct Dir {
     logs: u32,
     /// Whether it is in use. Failed directories are retried at the next start.
     online: bool,
-    /// Number of recovery tasks still running (the disk read and the threads).
+    /// Number of recovery tasks still running (the disk read, the threads, and the read of old data).
     recovering: u8,
     /// Bytes that its recovery reads.
     recovery_bytes: u64,
+    /// Bytes from before the run that its recovery has yet to read.
+    unread: u64,
+    /// Bytes per second at which its threads together process those.
+    threads_rate: u64,
 }
 
 /// All of `log.dirs`.
@@ -55,7 +67,8 @@ pub(super) struct Dirs {
 impl Dirs {
     /// Creates `count` empty directories, which need no recovery at the first start.
     pub(super) fn new(count: usize) -> Self {
-        let dir = Dir { clean: false, logs: 0, online: true, recovering: 0, recovery_bytes: 0 };
+        let dir =
+            Dir { clean: false, logs: 0, online: true, recovering: 0, recovery_bytes: 0, unread: 0, threads_rate: 0 };
         Self { dirs: vec![dir; count], reported: Vec::new(), indexes_damaged: false }
     }
 
@@ -75,6 +88,11 @@ impl Dirs {
         (0u8..).zip(&self.dirs).filter(|(_, dir)| dir.online).map(|(number, _)| number).collect()
     }
 
+    /// Iterates over the directories whose recovery is reading data from before the run.
+    pub(super) fn reading_old_data(&self) -> impl Iterator<Item = u8> {
+        (0u8..).zip(&self.dirs).filter(|(_, dir)| dir.online && dir.unread > 0).map(|(number, _)| number)
+    }
+
     /// `LogManager.nextLogDirs`: the directory with the fewest logs, the first of them if there are several.
     fn least_loaded(&self) -> Option<u8> {
         let online = (0u8..).zip(&self.dirs).filter(|(_, dir)| dir.online);
@@ -87,6 +105,7 @@ impl Dirs {
         for dir in &mut self.dirs {
             dir.online = true;
             dir.recovering = 0;
+            dir.unread = 0;
         }
     }
 }
@@ -109,7 +128,37 @@ impl ReplicaManager {
                 self.begin_recovery(ctx, dir, damaged);
             }
         }
+        self.schedule_old_data(ctx);
         self.maybe_finish_loading(ctx);
+    }
+
+    /// Returns the bytes of the recovery in progress, and the time that its data from before the run still needs.
+    pub(crate) fn pending_recovery(&self) -> (u64, Span) {
+        let dirs = || self.shared.storage.dirs.dirs.iter().filter(|dir| dir.recovering > 0);
+        let total = |bytes: fn(&Dir) -> u64| dirs().map(bytes).fold(0, u64::saturating_add);
+        let reading = time_for(total(|dir| dir.unread), self.backlogs.recovery_rates.disk);
+        let time = dirs().map(|dir| time_for(dir.unread, dir.threads_rate)).fold(reading, Span::max);
+        (total(|dir| dir.recovery_bytes), time)
+    }
+
+    fn schedule_old_data(&self, ctx: &mut Ctx<'_>) {
+        if self.shared.storage.dirs.reading_old_data().next().is_some() {
+            ctx.set_timer(Span::from_secs(1) / READS_PER_SECOND, Timer::Backlog);
+        }
+    }
+
+    /// Reads one step's data from before the run. The directories share the host's disk.
+    pub(super) fn recover_old_data(&mut self, ctx: &mut Ctx<'_>) {
+        let reading = Vec::from_iter(self.shared.storage.dirs.reading_old_data());
+        for &dir in &reading {
+            let share = self.backlogs.recovery_rates.disk / reading.len() as u64;
+            let state = &mut self.shared.storage.dirs.dirs[usize::from(dir)];
+            state.unread = state.unread.saturating_sub(share.min(state.threads_rate).div_ceil(READS_PER_SECOND));
+            if state.unread == 0 {
+                self.recovered(ctx, dir);
+            }
+        }
+        self.schedule_old_data(ctx);
     }
 
     /// Marks the index files of all logs as corrupt or deleted. A running broker has them mapped and does not notice.
@@ -120,10 +169,14 @@ impl ReplicaManager {
     fn begin_recovery(&mut self, ctx: &mut Ctx<'_>, dir: u8, from_the_start: bool) {
         let points = &self.shared.storage.recovery_points;
         let mut logs = Vec::new();
+        let mut old_bytes = 0;
         for partition in self.partitions.values_mut().filter(|partition| partition.dir == dir) {
             let point = if from_the_start { 0 } else { checkpointed(points, partition.id) };
             partition.log.recover_producers(point);
-            logs.push(partition.log.bytes_to_recover(point));
+            let old = self.backlogs.bytes_to_recover(partition, &self.shared, Some(point).filter(|_| !from_the_start));
+            let old = old.min(MAX_OLD_BYTES - old_bytes);
+            old_bytes += old;
+            logs.push(partition.log.bytes_to_recover(point) + old);
         }
         logs.retain(|bytes| *bytes > 0);
 
@@ -133,12 +186,16 @@ impl ReplicaManager {
         }
         ctx.observe(Observation::LogRecoveryBegin { dir: dir.into(), logs: logs.len() as u32, bytes });
         let threads = self.shared.config.num_recovery_threads_per_data_dir as usize;
-        let busy = Span::from_secs(1).scaled(longest_thread(&logs, threads), RECOVERY_RATE);
+        let rate = if old_bytes > 0 { self.backlogs.recovery_rates.thread } else { RECOVERY_RATE };
+        let busy = time_for(longest_thread(&logs, threads), rate);
         self.schedule(ctx, busy, ReplicaTimer::RecoveryThreads(dir));
         let token = self.shared.storage.begin(Flush::Recovery(dir));
-        ctx.read(token, bytes);
+        ctx.read(token, bytes - old_bytes);
+
         let state = &mut self.shared.storage.dirs.dirs[usize::from(dir)];
-        state.recovering = 2;
+        state.recovering = 2 + u8::from(old_bytes > 0);
+        state.unread = old_bytes;
+        state.threads_rate = old_bytes.saturating_mul(1_000).div_ceil(busy.as_ms().max(1));
         state.recovery_bytes = bytes;
     }
 
@@ -366,25 +423,4 @@ fn close_small_files(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(),
         log.files.snapshot_taken(room);
     }
     Ok(())
-}
-
-/// Returns the bytes processed by the busiest of `threads` threads, when each takes the next log as it becomes free.
-fn longest_thread(logs: &[u64], threads: usize) -> u64 {
-    let mut busy = vec![0u64; threads.clamp(1, logs.len().max(1))];
-    for bytes in logs {
-        if let Some(free) = busy.iter_mut().min() {
-            *free += bytes;
-        }
-    }
-    busy.into_iter().max().unwrap_or(0)
-}
-
-#[test]
-fn recovery_threads_share_logs_but_never_split_one() {
-    let check =
-        |threads, expected| assert_eq!(longest_thread(&[6, 1, 1, 1, 5], threads), expected, "{threads} threads");
-    check(1, 14);
-    check(2, 8); // 6; 1 + 1 + 1 + 5.
-    check(4, 6);
-    check(100, 6);
 }

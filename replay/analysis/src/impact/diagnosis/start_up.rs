@@ -30,6 +30,11 @@ impl Diagnosis<'_> {
         chain.also_by(&faults)
     }
 
+    /// Explains why a broker gets no response from the metadata quorum, if it gets none.
+    pub(in crate::impact) fn unanswered(&self, broker: ProcessId) -> Option<Chain> {
+        self.no_quorum().or_else(|| self.blocked_registration(broker))
+    }
+
     /// Explains a broker that is cut off from the active controller, or from every ZooKeeper server of the quorum.
     fn blocked_registration(&self, broker: ProcessId) -> Option<Chain> {
         let leader = self.state.quorum_leader().filter(|_| self.state.is_kraft());

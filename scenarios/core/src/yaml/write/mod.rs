@@ -6,6 +6,7 @@ mod guests;
 mod mirrors;
 mod start;
 pub(crate) mod steps;
+mod supervisor;
 
 use std::fmt::Write as _;
 
@@ -68,9 +69,7 @@ pub(crate) fn write(scenario: &Scenario) -> String {
     let range = |(low, high)| format!("{}..{}", show_span(low), show_span(high));
     supervisor.extend((scenario.start_up.1 > Span::ZERO).then(|| ("start_up", range(scenario.start_up))));
     supervisor.extend(scenario.broker_start_up.map(|times| ("broker_start_up", range(times))));
-    if !supervisor.is_empty() {
-        out.field("supervisor", inline(&supervisor));
-    }
+    supervisor::supervisor(&mut out, &supervisor, scenario);
     tcp(&mut out, &scenario.tcp);
     monitoring(&mut out, &scenario.monitoring, &scenario.topology);
     phases(&mut out, &scenario.phases);

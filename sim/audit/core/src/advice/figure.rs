@@ -3,7 +3,7 @@
 use faultline_analysis::impact::{Cause, STALL, Symptom, lost_copies};
 use faultline_analysis::timeline::grouped;
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
-use faultline_report::result::{Kind, RunResult, open_outages, stated};
+use faultline_report::result::{Kind, RunResult, open_outages, stated, troubles};
 use faultline_report::text::numbers;
 use faultline_types::time::Span;
 use serde::Serialize;
@@ -27,6 +27,8 @@ pub(super) enum Figure {
     FailedTransactions,
     FatalErrors,
     FailedSteps,
+    CrashLoops,
+    CutShutdowns,
     Duplicates,
     SplitBrainNs,
     MissedExpectations,
@@ -53,7 +55,7 @@ pub(super) struct Shift {
 
 impl Figure {
     /// All figures, the most severe first.
-    pub(super) const ALL: [Self; 16] = [
+    pub(super) const ALL: [Self; 18] = [
         Self::Violations,
         Self::LostRecords,
         Self::LostCopies,
@@ -66,6 +68,8 @@ impl Figure {
         Self::FailedTransactions,
         Self::FatalErrors,
         Self::FailedSteps,
+        Self::CrashLoops,
+        Self::CutShutdowns,
         Self::Duplicates,
         Self::SplitBrainNs,
         Self::MissedExpectations,
@@ -105,6 +109,9 @@ impl Figure {
         if cause.explains == Symptom::LostRecords {
             figures.push(Self::LostCopies);
         }
+        if cause.explains == Symptom::FailedStep && faultline_report::result::size_limit(cause, result).is_some() {
+            figures.push(Self::FailedSteps);
+        }
         figures.into_iter()
     }
 
@@ -127,6 +134,8 @@ impl Figure {
             Self::FailedTransactions => impact.transactions.failed.len() as u64,
             Self::FatalErrors => impact.transactions.fatal_errors.len() as u64,
             Self::FailedSteps => impact.failed_steps(),
+            Self::CrashLoops => troubles(result).iter().filter(|it| it.is_crash_loop()).count() as u64,
+            Self::CutShutdowns => troubles(result).iter().filter(|it| it.is_cut_short()).count() as u64,
             Self::Duplicates => impact.duplicates,
             Self::SplitBrainNs => impact.split_brain.as_ns(),
             Self::MissedExpectations => failures(Kind::Expectation),
@@ -229,6 +238,8 @@ impl Shift {
             Figure::FailedTransactions => "failed transactions",
             Figure::FatalErrors => "fatal producer errors",
             Figure::FailedSteps => "failed steps",
+            Figure::CrashLoops => "crash loops",
+            Figure::CutShutdowns => "shutdowns cut short",
             Figure::Duplicates => "duplicates",
             Figure::SplitBrainNs => "split brain",
             Figure::MissedExpectations => "missed expectations",

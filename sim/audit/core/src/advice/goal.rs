@@ -102,6 +102,7 @@ impl Goal {
             // Duplicates are no warning, so they fail a command only through their own limit or an invariant.
             let matters = |figure: &Figure| *figure != Figure::Duplicates || !self.is_red || is_violated;
             all.extend(figures.filter(|figure| matters(figure) && figure.exceeds(figure.tolerated(), result)));
+            all.extend([Figure::CrashLoops, Figure::CutShutdowns].into_iter().filter(|figure| figure.of(result) > 0));
         }
 
         let mut distinct = Vec::new();

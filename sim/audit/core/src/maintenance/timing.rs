@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use faultline_analysis::timeline::about;
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
 use faultline_report::result::failure::stall_cause;
@@ -12,12 +13,15 @@ use faultline_run::run::Run;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::fault::{Fault, HostSelector};
 use faultline_scenario::schedule::{FOREVER, Planned, Schedule};
+use faultline_scenario::supervisor::{own_key, probe_key, start_deadline};
 use faultline_scenario::{Scenario, start};
 use faultline_types::id::BrokerId;
+use faultline_types::kafka::log_size;
 use faultline_types::observation::{Observation, Observed, StepOutcome};
 use faultline_types::time::Span;
 use serde::Serialize;
 
+use super::sizes::{self, LogRecovery};
 use super::{Effect, stops};
 use crate::Goal;
 use crate::analysis::Analysis;
@@ -50,6 +54,8 @@ pub struct Timing {
     /// Time from the return of the last server until the ISRs are as full as they can be, under a light load. It is
     /// `None` if a server does not return, or if only steps restart servers.
     pub rejoin_ns: Option<Span>,
+    /// The longest log recovery, which adds to that time; `None` after a clean stop, or without sizes.
+    pub log_recovery: Option<LogRecovery>,
     /// The highest measured rate at which the logs of a stopped broker grow, in bytes per second.
     pub write_rate: Option<u64>,
     /// The most bytes that a stopped broker lacks at its return: its present lag, and the writes that it misses.
@@ -110,6 +116,10 @@ impl Timing {
                 let start_up = scenario.broker_restart_time().1;
                 timing.rejoin_ns = timing.rejoin_ns.map(|time| if time == Span::ZERO { start_up } else { time });
             }
+            // With steps, the whole scenario has run, and its recoveries with it.
+            if !has_steps {
+                timing.add_recovery(scenario, subject);
+            }
             timing.add_copy(scenario, subject, &targets);
         }
         Ok(timing)
@@ -134,25 +144,51 @@ impl Timing {
         }
     }
 
+    fn add_recovery(&mut self, scenario: &Scenario, subject: &Subject) {
+        let (deployment, census) = (scenario.deployment(), &subject.census);
+        let stops = scenario.faults.iter().filter_map(|it| stops::stopped_by(it, &deployment, census.controller));
+        let killed = Vec::from_iter(stops.filter(|down| down.is_abrupt).flat_map(|down| down.nodes));
+        if self.harm.is_none() {
+            let loops = |id: &BrokerId| crash_loop(scenario, *id, sizes::recovery(scenario, census, *id)?.duration_ns);
+            self.harm = killed.iter().find_map(loops);
+        }
+        self.log_recovery =
+            killed.into_iter().filter_map(|id| sizes::recovery(scenario, census, id)).max_by_key(|it| it.duration_ns);
+    }
+
     /// Computes the time to copy what a broker misses. The runs' light load does not show it.
     fn add_copy(&mut self, scenario: &Scenario, subject: &Subject, targets: &BTreeSet<BrokerId>) {
         self.write_rate = targets.iter().filter_map(|id| subject.census.write_rates.get(id)).max().copied();
         self.throttle = targets.iter().filter_map(|id| subject.census.reading.throttles.get(id)).min().copied();
-        self.copy_rate = self.copy_rate.min(self.throttle.unwrap_or(u64::MAX));
+        let limits = targets.iter().filter_map(|id| sizes::max_copy_rate(scenario, *id));
+        self.copy_rate = limits.chain(self.throttle).fold(self.copy_rate, u64::min);
 
         let write_rate = self.write_rate.unwrap_or(0);
         let stops = scenario.faults.iter().filter(|planned| planned.fault.operation().is_none());
         let downtime =
             stops.map(|planned| stops::downtime(planned, scenario)).fold(scenario.broker_restart_time().1, Span::max);
+        let downtime = downtime + self.log_recovery.map_or(Span::ZERO, |recovery| recovery.duration_ns);
         let partitions = || subject.census.topics.iter().flat_map(|topic| &topic.placement);
         let lag =
             |id: &BrokerId| partitions().filter_map(|partition| partition.lag_of(*id)).fold(0, u64::saturating_add);
         let missed = write_rate.saturating_mul(downtime.as_ms()) / 1_000;
         self.missed_bytes = missed.saturating_add(targets.iter().map(lag).max().unwrap_or(0));
 
-        let seconds = self.missed_bytes.checked_div(self.copy_rate.saturating_sub(write_rate));
-        self.copy_ns = seconds.map(|seconds| Span::from_secs(seconds.min(u32::MAX.into())));
+        self.copy_ns = log_size::catch_up(self.missed_bytes, self.copy_rate, write_rate);
     }
+}
+
+/// Describes the crash loop of a broker whose log recovery outlasts a probe. The sample's empty logs do not show it.
+fn crash_loop(scenario: &Scenario, broker: BrokerId, recovery: Span) -> Option<String> {
+    let kafka = &scenario.cluster.kafka;
+    let needed = scenario.broker_restart_time().1 + recovery;
+    let deadline = start_deadline(kafka, broker).filter(|it| it.includes_recovery && it.time < needed)?;
+    Some(format!(
+        "broker {broker} enters a crash loop: it needs {} to start and recover its logs, and {} allows {}",
+        about(needed),
+        own_key(kafka, broker, probe_key(deadline.probe)),
+        about(deadline.time)
+    ))
 }
 
 /// Returns the cluster's sample with the schedule's stops.
@@ -170,6 +206,7 @@ fn sample(scenario: &Scenario, subject: &Subject, effects: &[Effect], targets: &
     }
 
     let mut sample = Sample::around(subject, &analysis, targets).scenario;
+    sizes::empty_logs(&mut sample);
     // The brokers place the groups' log anywhere. Its stand-in has the real replicas, so this one must survive.
     let stopped = start::of(&sample).map_or(0, |state| state.stopped.len());
     let count = sample.cluster.kafka.initial_brokers().count() as u32;

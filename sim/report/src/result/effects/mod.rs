@@ -8,6 +8,7 @@
 //! - `readers`: consumers and mirrors.
 //! - [`transactions`]: failed transactions, and stalls of the last stable offset.
 //! - [`steps`]: an operator's steps.
+//! - `supervisor`: crash loops, and shutdowns that were cut short.
 //! - [`guests`]: the operations and exits of guests.
 //! - [`applications`] and `rejections`: the real clients that `sim serve` accepted and rejected.
 
@@ -16,6 +17,7 @@ pub mod guests;
 mod readers;
 mod rejections;
 pub mod steps;
+pub(crate) mod supervisor;
 pub mod transactions;
 pub mod violations;
 mod waived;
@@ -43,7 +45,8 @@ use faultline_types::time::Span;
 
 use super::answer::MAX_PASSING_OUTAGE;
 use crate::result::{
-    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, UNSAFE_STOP,
+    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, NEVER_CATCHES_UP,
+    UNSAFE_STOP,
 };
 use crate::text::numbers::percent;
 
@@ -93,6 +96,13 @@ pub(crate) fn add_lasting_harm(open: OpenOutages, deleted: u64, findings: &mut V
     if open.reads {
         findings.push(Finding::new(ENDLESS_READ_OUTAGE, "the read outage had not ended when the run did"));
     }
+}
+
+/// Adds the brokers that will never catch up, ahead of the findings that follow from that.
+pub(crate) fn add_endless_copies(clauses: &[String], findings: &mut Vec<Finding>) {
+    let follows = |it: &Finding| matches!(it.kind, Kind::FailedStep | Kind::NotRecovered | Kind::OpenReassignments);
+    let at = findings.iter().position(follows).unwrap_or(findings.len());
+    findings.splice(at..at, clauses.iter().map(|clause| Finding::new(NEVER_CATCHES_UP, clause)));
 }
 
 /// Returns the finding that the check before maintenance calls UNSAFE, if a producer met it.

@@ -2,6 +2,7 @@
 //! causes.
 
 mod mirrors;
+mod probes;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -33,7 +34,7 @@ use crate::result::limits::FAIL_ON_DEGRADED;
 use crate::result::marks::Mark;
 use crate::result::stated::StatedLimit;
 use crate::result::{
-    ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, RunResult, UNSAFE_STOP, causes,
+    CRASH_LOOP, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, RunResult, UNSAFE_STOP, causes,
     failed_symptom, failure, open_outages,
 };
 
@@ -111,7 +112,7 @@ impl<'a> Summary<'a> {
             None => {
                 let loss = if leads_with_no_loss(result) { "nothing was lost, but " } else { "" };
                 let conjunction = match lead.covers[0] {
-                    Kind::NotRecovered => " after ",
+                    Kind::NotRecovered | CRASH_LOOP => " after ",
                     // After a list or a remark, "when" would seem to belong to its last part.
                     _ if lead.clause.contains(", ") || lead.clause.contains("; ") => ". That was when ",
                     _ => " when ",
@@ -140,6 +141,7 @@ impl<'a> Summary<'a> {
         if !further.is_empty() {
             rows(&mut out, "Impact", [Vec::from_iter(further.iter().map(|text| self.sentence(text))).join(" ")]);
         }
+        rows(&mut out, "Data", self.sizes(result));
         out += &self.mirror_rows(result);
 
         let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
@@ -151,6 +153,18 @@ impl<'a> Summary<'a> {
             .filter(|limit| limit.met != Some(false) || limit.gate == as_typed(FAIL_ON_DEGRADED));
         rows(&mut out, "Limits", met.map(|limit| limit.text()));
         out
+    }
+
+    /// Returns the paragraphs on the times that depend on the sizes of logs, except for one that the cause repeats.
+    fn sizes(&self, result: &RunResult) -> Vec<String> {
+        let mut paragraphs = result.sizes.paragraphs.clone();
+        paragraphs.retain(|text| self.cause(result).is_none_or(|cause| !cause.text.contains(text)));
+
+        let limit = result.gates().limits.max_outage.unwrap_or(MAX_PASSING_OUTAGE);
+        if let Some(stall) = result.impact.worst_stall().filter(|_| result.status() == Status::Pass) {
+            paragraphs.extend(result.sizes.critical_size(stall, limit));
+        }
+        paragraphs
     }
 
     /// Returns the clauses under `Impact`. `covered` holds the kinds of finding that the headline states.
@@ -319,6 +333,9 @@ impl<'a> Summary<'a> {
             let _ =
                 writeln!(out, "{:<10} availability {} (acknowledged within 1 s)", "writes", numbers::percent(share));
         }
+        if let Some(margin) = probes::margin(self.plan).filter(|_| !has(result, CRASH_LOOP)) {
+            let _ = writeln!(out, "probes     {margin}");
+        }
         for gap in &result.not_simulated {
             let _ = writeln!(out, "limit      not simulated: {gap}");
         }
@@ -401,8 +418,9 @@ impl<'a> Summary<'a> {
     /// Returns the cause of the headline.
     pub(crate) fn cause(&self, result: &RunResult) -> Option<Cause> {
         // Its stack trace explains an exception, and the cause of a stall does not.
-        if Exception::if_first(&self.finished.judgement).is_some() {
-            return None;
+        if let Some(exception) = Exception::if_first(&self.finished.judgement) {
+            let known = hosted::known_exception(exception.what)?;
+            return result.causes.iter().find(|cause| cause.text == known).cloned();
         }
 
         let lead = self.lead(result);
@@ -532,7 +550,17 @@ fn overlap(one: &WriteStall, other: &WriteStall) -> bool {
 fn writes(result: &RunResult) -> Option<Lead> {
     let impact = &result.impact;
     let worst = impact.worst_stall()?;
-    let overlaps = |stall: &WriteStall| overlap(stall, worst);
+    // The stalls of a rolling restart follow each other, so an episode extends as long as similar stalls overlap it.
+    let mut similar =
+        Vec::from_iter(impact.write_stalls.iter().filter(|stall| stall.duration() * 2 >= worst.duration()));
+    similar.sort_by_key(|stall| stall.from);
+    let (mut from, mut until) = (worst.from, worst.until);
+    for stall in similar.iter().chain(similar.iter().rev()) {
+        if stall.from <= until && stall.until >= from {
+            (from, until) = (from.min(stall.from), until.max(stall.until));
+        }
+    }
+    let overlaps = |stall: &WriteStall| stall.from <= until && stall.until >= from;
     let alike = impact.write_stalls.iter().filter(|stall| overlaps(stall) && stall.duration() * 2 >= worst.duration());
     let partitions = BTreeSet::from_iter(alike.map(|stall| stall.partition));
     let all = impact.partitions.iter().copied().max().unwrap_or(0);

@@ -6,6 +6,7 @@
 mod migration;
 mod nodes;
 mod plan;
+mod platform;
 mod procedure;
 pub(crate) mod runbook;
 
@@ -58,6 +59,7 @@ enum Action {
     /// Acts on a node's processes.
     Node(BrokerId, NodeAction),
     Migration(migration::MigrationAction),
+    Platform(platform::Wait),
 }
 
 /// The reason why a step ends early.
@@ -144,6 +146,7 @@ impl Injector {
             return sim.observe(ProcessId(0), Observation::StepEnd { fault, outcome: StepOutcome::Skipped, detail });
         }
         self.announce(index, sim, cluster);
+        operator.nodes.find_active(cluster);
         match procedure::expand(&step.operation, &cluster.scenario, &operator.nodes, &mut operator.memory) {
             Ok(actions) => {
                 operator.running =
@@ -215,6 +218,11 @@ impl Injector {
                         }
                         let detail = format!("after {}, node {node} is not ready", say_span(timeout));
                         return Err(Abort(StepOutcome::TimedOut, detail));
+                    }
+                }
+                &Action::Platform(condition) => {
+                    if let Some(wait) = self.await_platform(condition, progress, &operator.nodes, cluster, sim)? {
+                        return Ok(Some(wait));
                     }
                 }
                 Action::Migration(action) => {

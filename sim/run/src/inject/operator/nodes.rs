@@ -6,6 +6,8 @@ use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Kafka, effective_properties};
+use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::fault::ProcessSelector;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId};
@@ -52,6 +54,8 @@ pub(super) struct Nodes {
     replaced: ChunkedSet<BrokerId>,
     /// Whether a migration's controllers have been started and not removed.
     pub(super) has_quorum: bool,
+    /// The active controller at the beginning of the current step.
+    pub(super) active: Option<BrokerId>,
     /// The modes that a migration has given to nodes.
     modes: ChunkedMap<BrokerId, NodeMode>,
     /// Brokers that were configured for a quorum that has since been removed.
@@ -70,6 +74,15 @@ impl Nodes {
         }
         let stands_by = scenario.cluster.kafka.broker(node).is_some_and(|broker| broker.stands_by);
         (!stands_by || self.added.contains(&node)) && !self.removed.contains(&node)
+    }
+
+    /// Looks up the active controller.
+    pub(super) fn find_active(&mut self, cluster: &Member) {
+        let process = cluster.resolve(ProcessSelector::Controller).and_then(|id| cluster.deployment.process(id));
+        self.active = match process.map(|process| &process.kind) {
+            Some(ProcessKind::Controller { node: id } | ProcessKind::Broker { broker: id }) => Some(*id),
+            _ => None,
+        };
     }
 
     /// Returns a node's mode in a migration.
@@ -143,7 +156,7 @@ impl Nodes {
     }
 
     /// Returns a node's current processes: its controller, its broker, or both.
-    fn processes(&self, node: BrokerId, cluster: &Member) -> Vec<ProcessId> {
+    pub(super) fn processes(&self, node: BrokerId, cluster: &Member) -> Vec<ProcessId> {
         let deployment = &cluster.deployment;
         let controller = deployment.controllers().find(|(id, _)| *id == node).map(|(_, process)| process);
         let broker = if self.replaced.contains(&node) { deployment.replacement(node) } else { deployment.broker(node) };
@@ -203,8 +216,9 @@ impl Injector {
                         sim.terminate(*process);
                     }
                 }
-                if elapsed >= Some(*grace) {
-                    processes.iter().for_each(|process| sim.kill(*process));
+                let grace = self.supervisors.grace(processes[0], *grace);
+                if elapsed >= Some(grace) {
+                    processes.iter().for_each(|process| self.supervisors.kill_after(grace, *process, sim));
                 }
                 return !processes.iter().any(|process| sim.is_up(*process));
             }

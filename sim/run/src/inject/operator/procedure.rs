@@ -17,7 +17,7 @@ use faultline_types::time::Span;
 
 use super::nodes::{NodeAction, Nodes, PROTOCOL};
 use super::plan::{self, Moves, counted};
-use super::{Abort, Action};
+use super::{Abort, Action, platform};
 
 /// The operator's notes, which outlast a step.
 #[derive(Clone, Debug, Default)]
@@ -138,12 +138,19 @@ fn rolling(roll: &Roll, scenario: &Scenario, nodes: &Nodes) -> Vec<Action> {
     let kafka = &scenario.cluster.kafka;
     let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|controller| controller.id);
     let all = controllers.filter(|id| kafka.broker(*id).is_none()).chain(kafka.brokers.iter().map(|broker| broker.id));
-    let order: Vec<BrokerId> = if roll.nodes.is_empty() { all.collect() } else { roll.nodes.clone() };
+    let mut order = roll.nodes.clone();
+    if order.is_empty() {
+        order.extend(all);
+        platform::sort(&mut order, roll, nodes.active, scenario);
+    }
     let Roll { until, timeout, grace, .. } = *roll;
     let install = NodeAction::Install { version: roll.version.clone(), properties: roll.properties.clone() };
     let restart = |node: BrokerId| {
         let actions = [NodeAction::Stop { grace }, install.clone(), NodeAction::Start];
         let mut actions: Vec<Action> = actions.into_iter().map(|action| Action::Node(node, action)).collect();
+        if let Some(actions) = platform::with_waits(&actions, roll, node, scenario) {
+            return actions;
+        }
         actions.push(Action::AwaitProcess { node, timeout });
         if kafka.broker(node).is_some() {
             actions.push(Action::Await { until, live: Some(node), timeout });

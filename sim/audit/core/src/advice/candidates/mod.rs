@@ -2,11 +2,13 @@
 //! can set. Only a rerun shows whether one does.
 
 mod mirror_maker;
+mod supervisor;
 
 use std::collections::BTreeSet;
 
+use faultline_analysis::impact::sizes::SizeLimit;
 use faultline_analysis::impact::{Cause, CauseId, Impact, ReadStall, Relief, Symptom};
-use faultline_report::result::{RunResult, open_outages, relief};
+use faultline_report::result::{RunResult, open_outages, relief, size_limit};
 use faultline_scenario::Scenario;
 use faultline_scenario::clients::idempotent_in_flight;
 use faultline_types::defect::Defect;
@@ -19,7 +21,7 @@ use faultline_types::time::Span;
 use super::figure::Figure;
 use super::setting::Property::{self, Application, Consumer, Producer, Server};
 use super::setting::{Change, Setting, Settings, merged};
-use super::{cluster, throughput};
+use super::{cluster, sizes, throughput};
 
 /// A short timeout that has been a default: of consumers' sessions, of replica lag, and of Kafka Streams' transactions.
 const SHORT_TIMEOUT_MS: u64 = 10_000;
@@ -44,10 +46,11 @@ pub(super) fn of<'a>(figure: Figure, scenario: &Scenario, result: &'a RunResult,
         cause,
         impact,
         relief: relief(cause, result),
+        size_limit: size_limit(cause, result),
         settings: Settings { scenario: scenario.seen_from(cause.cluster), values },
     };
 
-    let mut ranked = Vec::new();
+    let mut ranked = Vec::from_iter(supervisor::of(figure, scenario, result).into_iter().map(|it| (0, it)));
     for cause in result.causes.iter().filter(explains).filter(|cause| cause.id == CauseId::KnownDefect) {
         let row = row_of(cause);
         for change in result.bugs.iter().flat_map(|bug| row.workarounds(*bug)) {
@@ -89,6 +92,7 @@ struct Row<'a> {
     cause: &'a Cause,
     impact: &'a Impact,
     relief: Option<Relief>,
+    size_limit: Option<SizeLimit>,
     settings: Settings<'a>,
 }
 
@@ -98,7 +102,7 @@ impl Row<'_> {
         // A saturated connection needs throughput, and the producers' timeout does not concern a reader.
         let is_of_reads = Figure::measuring(self.cause.explains) == Some(Figure::ReadOutageNs);
         let is_of_client = matches!(self.cause.id, CauseId::StaleLeader | CauseId::Reconnect | CauseId::NetworkFault);
-        if self.relief.is_some() || is_of_reads && is_of_client {
+        if self.relief.is_some() || self.size_limit.is_some() || is_of_reads && is_of_client {
             return Vec::new();
         }
         cluster::changes(self.cause.id, &self.settings, max_outage)
@@ -126,6 +130,9 @@ impl Row<'_> {
 
     /// Returns the alternatives for the cause, the most promising first. One that does not apply is empty.
     fn changes(&self) -> Vec<Change> {
+        if let Some(limit) = self.size_limit {
+            return sizes::changes(limit, &self.settings);
+        }
         if let Some(relief) = self.relief {
             return throughput::changes(relief, &self.settings);
         }

@@ -1,0 +1,139 @@
+//! Changes of the supervisor's timers, in the keys of the user's own file.
+
+use faultline_analysis::impact::supervisor::{Ending, Trouble};
+use faultline_analysis::impact::{Cause, CauseId};
+use faultline_report::result::{RunResult, troubles};
+use faultline_scenario::Scenario;
+use faultline_scenario::supervisor::{self, Platform, ProbeKind, Timers, own_key, setting_key};
+use faultline_types::id::BrokerId;
+use faultline_types::supervisor::Stage;
+use faultline_types::time::Span;
+
+use super::{Candidate, contributes_to};
+use crate::advice::figure::Figure;
+use crate::advice::setting::{Setting, merged};
+
+/// Time for a restarted broker to register and to rejoin the ISRs.
+const REJOIN: Span = Span::from_secs(30);
+const LATE_RESTART: &str = "a start that hangs is noticed later";
+
+/// Returns the changes that may lower a figure.
+pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec<Candidate> {
+    let mut all = Vec::new();
+    let mut add = |cause: &Cause, settings: Vec<Setting>| {
+        for setting in settings {
+            all.push(Candidate { cause: (cause.cluster, cause.id), change: merged(Some(setting)) });
+        }
+    };
+
+    for trouble in troubles(result) {
+        let is_relevant = match figure {
+            Figure::CutShutdowns => trouble.is_cut_short(),
+            Figure::CrashLoops | Figure::NotRecovered => !trouble.is_cut_short(),
+            Figure::WriteOutageNs | Figure::ReadOutageNs | Figure::UnavailablePpm => trouble.is_endless,
+            _ => false,
+        };
+        if is_relevant && let Some(node) = Node::new(&scenario.seen_from(trouble.cause.cluster), trouble.node) {
+            add(&trouble.cause, node.remedies(trouble));
+        }
+    }
+
+    if result.impact.steps.iter().any(|step| step.kind.starts_with("rolling-")) {
+        use CauseId::{MinIsr, NoIsrCandidate, NoQuorum, NoReplica};
+        let mut causes = result.impact.causes.iter().filter(|cause| contributes_to(figure, cause, result));
+        if let Some(cause) = causes.find(|cause| matches!(cause.id, MinIsr | NoIsrCandidate | NoQuorum | NoReplica)) {
+            add(cause, Vec::from_iter(slower_roll(&scenario.seen_from(cause.cluster))));
+        }
+    }
+    all
+}
+
+/// Makes a StatefulSet wait until a broker has probably rejoined the ISRs, which no readiness probe shows.
+fn slower_roll(scenario: &Scenario) -> Option<Setting> {
+    let node = Node::new(scenario, scenario.cluster.kafka.brokers.first()?.id)?;
+    let wait = (scenario.broker_restart_time().1 + REJOIN).max(node.timers.min_ready * 2);
+    (node.timers.platform == Platform::StatefulSet).then(|| node.time("min_ready", wait, "a roll takes longer"))
+}
+
+/// A node with timers, in the scenario as seen from its cluster.
+struct Node<'a> {
+    scenario: &'a Scenario,
+    id: BrokerId,
+    timers: &'a Timers,
+}
+
+impl<'a> Node<'a> {
+    fn new(scenario: &'a Scenario, id: BrokerId) -> Option<Self> {
+        Some(Self { scenario, id, timers: supervisor::timers(&scenario.cluster.kafka, id)? })
+    }
+
+    /// Returns the alternatives, the most promising first.
+    fn remedies(&self, trouble: &Trouble) -> Vec<Setting> {
+        match trouble.ending {
+            Ending::Grace(grace, _) if grace != self.timers.grace => Vec::new(),
+            Ending::Grace(grace, _) => {
+                let longer = |factor| (grace * factor).max(REJOIN * factor);
+                [3, 12].map(|factor| self.time("grace", longer(factor), "a shutdown that hangs takes longer")).into()
+            }
+            // Twice the time that is known to be needed leaves room for growth.
+            Ending::Probe(kind, after, Stage::Launching | Stage::Recovering, cost) => {
+                let needed = (self.scenario.broker_restart_time().1 + cost.recovery + REJOIN).max(after);
+                vec![self.allow_start(kind, needed * 2)]
+            }
+            Ending::Probe(kind, after, ..) => vec![self.allow_start(kind, (after * 4).max(Span::from_secs(600)))],
+            Ending::Exit(_) if self.timers.back_off.is_none() => {
+                let setting =
+                    self.time("back_off", Span::from_secs(10), "a broker that keeps failing keeps restarting");
+                if self.timers.platform == Platform::Systemd && self.timers.keys.contains_key("back_off") {
+                    return vec![Setting { phrase: format!("Restart=on-failure and {}", setting.phrase), ..setting }];
+                }
+                vec![setting]
+            }
+            Ending::Exit(_) => {
+                // Starts that are this far apart never reach the limit.
+                let limit = self.timers.start_limit.filter(|_| trouble.is_limited);
+                let pause = limit.map(|limit| limit.interval / u64::from(limit.burst.max(1)) + Span::from_secs(1));
+                Vec::from_iter(pause.map(|pause| self.time("back_off", pause, "each restart comes later")))
+            }
+        }
+    }
+
+    /// Gives a start this much time before the probe that `failed` can end it.
+    fn allow_start(&self, failed: ProbeKind, time: Span) -> Setting {
+        let Timers { keys, startup, platform, .. } = self.timers;
+        let can_add = *platform != Platform::Strimzi && (keys.is_empty() || keys.contains_key("startup_probe"));
+        if failed == ProbeKind::Liveness && (startup.is_some() || !can_add) {
+            return self.time("liveness_probe.initial_delay", time, LATE_RESTART);
+        }
+
+        let period = startup.map_or(Span::from_secs(10), |probe| probe.period);
+        let threshold = time.as_ms().div_ceil(period.as_ms().max(1)).next_multiple_of(5).to_string();
+        let mut setting = self.setting("startup_probe.failure_threshold", &threshold, "", LATE_RESTART);
+        if startup.is_none() {
+            if let Some(switch) = keys.get("startup_probe.enabled") {
+                setting.phrase = format!("{switch}=true and {}", setting.phrase);
+            }
+            setting.phrase += ", for a start-up probe that makes the liveness probe's check every 10 s";
+        }
+        setting
+    }
+
+    fn time(&self, key: &str, time: Span, risk: &str) -> Setting {
+        self.setting(key, &time.as_ms().div_ceil(1_000).next_multiple_of(10).to_string(), "s", risk)
+    }
+
+    fn setting(&self, key: &str, number: &str, unit: &str, risk: &str) -> Setting {
+        let Scenario { cluster, cluster_name, .. } = self.scenario;
+        let (own, mut key) = (own_key(&cluster.kafka, self.id, key), setting_key(&cluster.kafka, self.id, key));
+        // Kubernetes and systemd take seconds without a unit.
+        let mut phrase = format!("{own}={number}{}", if own == key { unit } else { "" });
+        if let Some(file) = self.timers.keys.get("file").filter(|_| own != key) {
+            phrase += &format!(" in {file}");
+        }
+        if !cluster_name.is_empty() {
+            key = format!("{cluster_name}.{key}");
+            phrase += &format!(" for cluster {cluster_name}");
+        }
+        Setting { key, value: format!("{number}{unit}"), phrase, risk: Some(risk.to_owned()) }
+    }
+}

@@ -1,0 +1,104 @@
+//! Probes, grace periods and back-off, with their findings and fixes.
+
+use scenarios::Scenario;
+
+use crate::common::{FIX_RERUNS, all_output, assert_contains, command, test_dir, write};
+
+const CLUSTER: &str = "\
+topology: {sites: [a], hosts: {k1: {site: a}, k2: {site: a}, k3: {site: a}, q: {site: a}, app: {site: a}}}
+cluster:
+  kafka: {mode: kraft, version: 3.9.1, options: {min.insync.replicas: 2}, controllers: {9: q}, brokers: {1: k1, 2: k2, 3: k3}}
+workload:
+  topics: [{name: orders, partitions: 12}]
+  replication_factor: 3
+  records_per_second: 4
+  producers: [{host: app}]
+  consumers: []
+phases: {faults: 30s}
+";
+
+/// Returns the short and the verbose report on the cluster with further sections, as one line.
+fn report(sections: &str, faults: &[&str]) -> String {
+    let directory = test_dir();
+    write(directory.path(), "case.yaml", format!("{CLUSTER}{sections}\n"));
+    let mut sim = command(directory.path());
+    sim.args(["run", "case.yaml", "--seed=1"]).env_remove(FIX_RERUNS);
+    sim.args(faults.iter().map(|fault| format!("--fault={fault}")));
+    let text = all_output(&sim.output().unwrap()) + &all_output(&sim.arg("-v").output().unwrap());
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_start_that_outlasts_its_probe_is_a_crash_loop_with_a_fix_in_the_users_keys() {
+    let timers = "{liveness_probe: listener, keys: {liveness_probe: b.livenessProbe, startup_probe: b.startupProbe}}";
+    let text = report(&format!("supervisor: {{broker_start_up: 50s, brokers: {timers}}}"), &["kill broker2 for 5s"]);
+    assert_contains(
+        &text,
+        &["NO RECOVERY", "broker2 was in an endless crash loop", "(b.livenessProbe) ended broker2 30 s after"],
+    );
+    assert_contains(&text, &["restarted at once", "back-off of 10 s", "back-off of 20 s"]);
+    assert_contains(&text, &["Set b.startupProbe.failureThreshold=20", "crash loops 1 -> 0"]);
+}
+
+#[test]
+fn only_an_unclean_stop_makes_large_logs_outlast_the_probe() {
+    let sections = "start: {partitions: {orders: {size: 5GB}}}\nsupervisor: {brokers: {liveness_probe: listener}}";
+    let killed = report(sections, &["kill broker2 for 20s"]);
+    assert_contains(
+        &killed,
+        &["while it was recovering its logs", "at most 6.0 GB", "after broker2 was killed", "crash loops 1 -> 0"],
+    );
+    assert_contains(&report(sections, &["stop broker2 for 20s"]), &["takes none of 12 partitions offline"]);
+
+    let unknown = report("supervisor: {brokers: {liveness_probe: listener}}", &["kill broker2 for 20s"]);
+    assert_contains(&unknown, &["PASS", "takes over 30 s, such as one that recovers 6.0 GB"]);
+}
+
+#[test]
+fn a_shutdown_that_outlasts_the_grace_period_is_cut_short() {
+    let faults = ["pause controller9 at 5s for 20s", "restart broker2 at 6s"];
+    let text = report("supervisor: {brokers: {grace: 10s}}", &faults);
+    assert_contains(&text, &["broker2 was killed 10 s into the shutdown", "shutdowns cut short 1 -> 0"]);
+}
+
+#[test]
+fn a_pause_fails_only_a_probe_that_needs_a_response() {
+    for (check, fails) in [("listener", false), ("running", true)] {
+        let text = report(&format!("supervisor: {{brokers: {{liveness_probe: {check}}}}}"), &["pause broker2 for 50s"]);
+        assert_eq!(text.contains("fails its liveness probe"), fails, "{text}");
+        assert!(!text.contains("crash loop"), "{text}");
+    }
+}
+
+#[test]
+fn systemd_gives_up_at_its_start_limit() {
+    let timers = "{platform: systemd, start_limit: {burst: 2, interval: 60s}}";
+    let text = report(&format!("supervisor: {{brokers: {timers}}}"), &["fail-disk broker2 for 50s"]);
+    assert_contains(&text, &["NO RECOVERY", "left down by the start limit", "Set supervisor.brokers.back_off=40s"]);
+}
+
+#[test]
+fn a_rolling_restart_waits_only_for_what_its_platform_waits_for() {
+    let roll = |timers: &str| {
+        report(&format!("supervisor: {{broker_start_up: 40s, brokers: {{{timers}}}}}"), &["rolling-restart 1,2,3"])
+    };
+    assert_contains(&roll("platform: statefulset"), &["DEGRADED", "Set supervisor.brokers.min_ready=70s"]);
+    for timers in ["platform: statefulset, readiness_probe: running, min_ready: 5s", "platform: strimzi"] {
+        assert_contains(&roll(timers), &["PASS"]);
+    }
+}
+
+#[test]
+fn timers_survive_printing_and_other_settings() {
+    let section = "supervisor: {brokers: {startup_probe: jvm, keys: {grace: 'a: b'}}, nodes: {2: {platform: systemd}}}";
+    let scenario = Scenario::parse("a.yaml", &format!("{CLUSTER}{section}")).unwrap();
+    assert_eq!(Scenario::parse("a.yaml", &scenario.to_yaml()).unwrap(), scenario);
+
+    let changed = scenario.with_settings(&[("kafka.version", "4.1.1"), ("supervisor.brokers.grace", "7s")]).unwrap();
+    assert_eq!(changed.setting_values()["supervisor.nodes.2.grace"], "7s");
+    for (key, value) in
+        [("brokers.startup_probe.period", "0s"), ("brokers.back_off", "9s..1s"), ("nodes.7.grace", "1s")]
+    {
+        assert!(scenario.with_setting(&format!("supervisor.{key}"), value).is_err(), "{key}");
+    }
+}
