@@ -39,6 +39,11 @@ pub trait Facts {
     fn cpu(&self, process: ProcessId) -> Option<Delay>;
     /// Returns the time until a process's disk requests complete; `None` if it has none.
     fn disk(&self, process: ProcessId) -> Option<Delay>;
+    /// Returns the replicas that are catching up, in the clusters whose logs have stated sizes.
+    #[doc(hidden)]
+    fn copies(&self) -> &[crate::kafka::log_size::CopyProgress] {
+        &[]
+    }
 }
 
 /// The wait of a client's request.

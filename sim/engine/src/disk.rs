@@ -189,6 +189,23 @@ impl Disk {
         self.faults.iter().map(min_latency).max().unwrap_or(Span::ZERO)
     }
 
+    /// Returns the bytes per second of sequential reads or writes, with the fault that limits them.
+    pub(crate) fn rate(&self, op: Op) -> (u64, Option<DiskFault>) {
+        let mut lowest = (self.profile.bandwidth, None);
+        for fault in &self.faults {
+            let rate = match (*fault, op) {
+                (DiskFault::Stall, _) => 0,
+                (DiskFault::Limited { read: rate @ 1.., .. }, Op::Read)
+                | (DiskFault::Limited { write: rate @ 1.., .. }, Op::Sync) => rate,
+                _ => continue,
+            };
+            if rate < lowest.0 {
+                lowest = (rate, Some(*fault));
+            }
+        }
+        lowest
+    }
+
     /// Queues a request and returns its completion time and the queue's generation. Requests complete in order.
     ///
     /// A slow disk's extra latency delays the completion without occupying the disk, as with dm-delay. Otherwise a

@@ -2,8 +2,10 @@
 
 use faultline_cluster::node::Node;
 use faultline_cluster::waits as models;
-use faultline_engine::kernel::{Simulation, waits as engine};
+use faultline_engine::kernel::{Simulation, bulk, waits as engine};
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
+use faultline_types::kafka::log_size::CopyProgress;
+use faultline_types::time::Span;
 use faultline_types::waits::{Bottleneck, Connection, Coordinator, Delay, Dropped, Facts, Read, Replica, Request};
 
 use crate::inject::Injector;
@@ -12,6 +14,7 @@ use crate::inject::Injector;
 pub(crate) struct RunFacts<'a> {
     pub(crate) sim: &'a Simulation<Node>,
     pub(crate) injector: &'a Injector,
+    pub(crate) copies: &'a [CopyProgress],
 }
 
 impl Facts for RunFacts<'_> {
@@ -69,8 +72,18 @@ impl Facts for RunFacts<'_> {
         Some(Delay { length: engine::cpu(self.sim, process), by: Some(fault) })
     }
 
+    fn copies(&self) -> &[CopyProgress] {
+        self.copies
+    }
+
     fn disk(&self, process: ProcessId) -> Option<Delay> {
-        let Delay { length, by } = engine::disk(self.sim, process)?;
+        let Delay { length, by } = match bulk::read_rate(self.sim, process) {
+            // The recovery of old data keeps the disk busy without a request.
+            (_, by @ Some(_)) if crate::sizes::is_recovering(self.sim, process) => {
+                Delay { length: Span::from_secs(1), by }
+            }
+            _ => engine::disk(self.sim, process)?,
+        };
         Some(Delay { length, by: by.and_then(|fault| self.injector.fault_of_disk(self.sim.host_of(process), fault)) })
     }
 }

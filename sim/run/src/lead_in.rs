@@ -14,9 +14,7 @@ use faultline_types::kafka::admin::AdminRequest;
 use faultline_types::time::{Instant, Span};
 
 use crate::member::{Member, Members};
-
-/// Longest time by which copies of data from before the run extend the fault phase.
-const MAX_COPY_TIME: Span = Span::from_secs(3_600);
+use crate::sizes::MAX_COPY_TIME;
 
 #[derive(Clone, Debug)]
 enum Action {
@@ -121,8 +119,8 @@ impl LeadIn {
         }
     }
 
-    /// Returns whether the fault phase, which was planned to end at `planned_end`, must wait for a copy. The recovery
-    /// deadline does not allow for its length.
+    /// Returns whether the fault phase, which was planned to end at `planned_end`, must wait for a replica that is
+    /// only now beginning to fetch.
     pub(crate) fn awaits_copy(&self, sim: &Simulation<Node>, planned_end: Instant) -> bool {
         let copies =
             |id: &ProcessId| sim.is_up(*id) && matches!(sim.process(*id), Node::Broker(it) if broker::is_copying(it));

@@ -13,6 +13,7 @@ pub mod group;
 pub mod hosted;
 pub mod inter_broker_protocol;
 pub mod kraft;
+pub mod log_size;
 pub mod metrics;
 pub mod migration;
 pub mod placement;

@@ -357,7 +357,7 @@ fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String,
     let election = bucket.election.as_ref();
     let StepCauses { obstacle, lowered } = StepCauses::of(bucket.partition, &bucket.first, election, state);
     if let Some(obstacle) = obstacle.filter(|obstacle| obstacle.id() == id) {
-        return Some((obstacle.text(state), obstacle.fix()));
+        return Some((obstacle.text(state), obstacle.fix(state)));
     }
     let partition = state.topics.partition(bucket.partition);
     if let Some(Lowered { initial, step, .. }) = lowered.filter(|_| id == CauseId::MinIsrLowered) {

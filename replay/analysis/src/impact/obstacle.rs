@@ -1,13 +1,14 @@
-//! Conditions that an operator's step has created, and that block writes or replication.
+//! Conditions that an operator's step or the size of a log has created, and that block writes or replication.
 
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
 
 use super::cause::CauseId;
 use super::operations::{StepName, Throttled};
+use super::sizes::Work;
 use super::state::State;
 use crate::timeline::size;
 
-/// A lasting effect of a step.
+/// A lasting effect of a step, or of a log's size.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Obstacle {
     TopicDeleted {
@@ -53,6 +54,11 @@ pub(super) enum Obstacle {
         follower: ProcessId,
         throttle: Throttled,
     },
+    /// A broker is recovering its logs or catching up.
+    Size {
+        work: Work,
+        id: CauseId,
+    },
 }
 
 impl Obstacle {
@@ -64,12 +70,14 @@ impl Obstacle {
             Self::BrokerRemoved { .. } => CauseId::BrokerRemoved,
             Self::DuplicateBroker { .. } => CauseId::DuplicateBroker,
             Self::Throttled { .. } | Self::ThrottledInIsr { .. } => CauseId::Throttle,
+            Self::Size { id, .. } => *id,
         }
     }
 
     pub(super) fn text(&self, state: &State) -> String {
         let name = |partition: &TopicPartition| state.topics.partition(*partition);
         match self {
+            Self::Size { work, .. } => work.parts(state).condition,
             Self::TopicDeleted { topic, step } => {
                 format!("Topic {} was deleted by {step} while clients still used it.", state.topics.topic(*topic))
             }
@@ -124,8 +132,9 @@ impl Obstacle {
         }
     }
 
-    pub(super) fn fix(&self) -> &'static str {
+    pub(super) fn fix(&self, state: &State) -> &'static str {
         match self {
+            Self::Size { work, .. } => work.fix(state),
             Self::TopicDeleted { .. } => "Stop a topic's clients before deleting it.",
             Self::IsrDeleted { .. } => {
                 "Cancel a reassignment only while an original replica is in the ISR (`kafka-topics --describe`)."

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use faultline_types::id::{ClusterId, FaultId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
+use super::sizes::SizeLimit;
 use super::{Cause, CauseId, Relief, Symptom};
 use crate::released;
 use crate::timeline::many;
@@ -29,6 +30,8 @@ pub struct CauseParts {
     pub other_faults: Blamed,
     /// The change that relieves the connection, if the condition is a saturated one.
     pub relief: Option<Relief>,
+    /// The limit to raise, if the condition is a log recovery or a catch-up.
+    pub size_limit: Option<SizeLimit>,
     /// Whether a planned stop left the partition with too few replicas.
     pub is_unsafe_stop: bool,
 }

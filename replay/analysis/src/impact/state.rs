@@ -22,6 +22,7 @@ use super::faults::{self, Fault, Faults};
 use super::migration::Migration;
 use super::obstacle::Obstacle;
 use super::operations::{Identity, Operations, StepName};
+use super::sizes::SizeLog;
 use super::timeouts::Timeouts;
 use crate::checks::ensembles::Ensembles;
 use crate::timeline::metadata::{Change, is_step};
@@ -36,7 +37,8 @@ pub(super) struct State {
     pub(super) deployment: Arc<Deployment>,
     pub(super) topics: TopicNames,
     pub(super) operations: Operations,
-    preset: faultline_types::kafka::start::Preset,
+    pub(super) sizes: SizeLog,
+    pub(super) preset: faultline_types::kafka::start::Preset,
     /// The process that registered last under each broker's id.
     brokers: ChunkedMap<BrokerId, ProcessId>,
     /// Brokers that wait for a step to add them.
@@ -196,6 +198,7 @@ impl State {
             migration: migrates.then(Box::default),
             topics: TopicNames::of(&scenario),
             operations: Operations::default(),
+            sizes: SizeLog::default(),
             preset: faultline_scenario::start::preset(&scenario),
             brokers: deployment.brokers().collect(),
             standby: standby.filter_map(|broker| deployment.broker(broker.id)).collect(),
@@ -237,6 +240,7 @@ impl State {
     /// Handles an observation, and returns the changes that steps made to the stored metadata with it.
     pub(super) fn observe(&mut self, seen: &Observed) -> Vec<Change> {
         self.now = seen.at;
+        SizeLog::observe(self, seen);
         let changes = self.operations.observe(seen, &self.scenario.cluster.kafka);
         changes.iter().for_each(|change| self.on_change(change));
         if self.ensembles.observe(seen) {
@@ -325,7 +329,8 @@ impl State {
             }
             Observation::SendFail {
                 partition,
-                error: error @ (ErrorCode::InvalidTimestamp | ErrorCode::MessageTooLarge),
+                error:
+                    error @ (ErrorCode::InvalidTimestamp | ErrorCode::MessageTooLarge | ErrorCode::RecordListTooLarge),
                 ..
             } => {
                 self.partitions.entry(*partition).or_default().rejections.insert(process, *error);

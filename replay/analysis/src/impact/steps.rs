@@ -172,7 +172,7 @@ fn timeout(step: &StepResult, state: &State) -> (CauseParts, String) {
         _ => None,
     };
     if let Some(reason) = reason {
-        return (reason.text(state).into(), reason.fix(state).unwrap_or_else(|| repeat("that replica is back")));
+        return (reason.parts(state), reason.fix(state).unwrap_or_else(|| repeat("that replica is back")));
     }
     match diagnosis.stalled_migration().filter(|_| state.is_kraft()) {
         Some(chain) => (chain.parts(state), chain.reason.fix(state).unwrap_or_default()),

@@ -34,6 +34,9 @@ impl Reason {
         if let Self::Harmed { harm: Harm::Saturated(connection), .. } = self {
             return CauseParts { relief: connection.relief(state), ..self.text(state).into() };
         }
+        if let Self::Operation(super::obstacle::Obstacle::Size { work, .. }) = self {
+            return work.parts(state);
+        }
         let Self::Transaction { producer, blocker } = self else { return self.text(state).into() };
         let stalled = format!("The transactional writes of {} stalled, because", state.name(*producer));
         blocker.parts(*producer, state).after(&stalled)
@@ -56,7 +59,9 @@ impl Reason {
             Self::StaleLeader { .. } | Self::Stranded { .. } | Self::StaleMetadata { .. } => CauseId::StaleLeader,
             Self::Harmed { harm, has_fault } => harm.id(*has_fault),
             Self::RetryBackoff { .. } => CauseId::Reconnect,
-            Self::TaskFailed { .. } | Self::TooLarge { .. } | Self::NoRecord { .. } => CauseId::SendError,
+            Self::TaskFailed { .. } | Self::TooLarge { .. } | Self::ExceedsSegment(_) | Self::NoRecord { .. } => {
+                CauseId::SendError
+            }
             Self::Undiscovered { .. } => CauseId::NoMetadata,
             Self::Backlog { .. } => CauseId::Overload,
             Self::Unknown | Self::NoRequest { .. } => CauseId::Stuck,
@@ -148,6 +153,10 @@ impl Reason {
                 ),
                 _ => format!("The leader rejected the batches of {} with {TOO_LARGE}.", name(producer)),
             },
+            Self::ExceedsSegment(producer) => format!(
+                "The leader rejected the batches of {}, since they exceed segment.bytes (RECORD_LIST_TOO_LARGE).",
+                name(producer)
+            ),
             Self::NoBootstrap { client, servers } => format!(
                 "{} could not bootstrap: its bootstrap.servers names only {}, which it could not reach.",
                 name(client),
@@ -470,7 +479,7 @@ impl Reason {
             Self::StaleFollower { .. } => "Alert on consumer lag, since no error is raised.".to_owned(),
             Self::Transaction { blocker, .. } => blocker.fix(state)?,
             Self::NotStarted { wait: Some(wait), .. } => wait.fix(state)?,
-            Self::Operation(obstacle) => obstacle.fix().to_owned(),
+            Self::Operation(obstacle) => obstacle.fix(state).to_owned(),
             Self::Migration(hazard) => hazard.fix().to_owned(),
             _ => return None,
         })

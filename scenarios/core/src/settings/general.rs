@@ -77,6 +77,18 @@ pub(super) const CLUSTER_FIELDS: &[Field] = &[
         },
     },
     Field {
+        keys: &["start.recovery_rate"],
+        get: |it| match start::of(it) {
+            Some(_) => Ok(units::show_rate_of_bytes(start::recovery_rate(it))),
+            None => Err("the scenario has no starting state"),
+        },
+        set: |it, text| {
+            let rate = units::parse_rate_of_bytes(text).ok_or_else(|| Refusal::expected(units::RATE_OF_BYTES))?;
+            crate::extras::set_recovery_rate(&mut it.cluster.kafka, Some(rate));
+            Ok(())
+        },
+    },
+    Field {
         keys: &["skew", "workload.skew"],
         get: |it| of_kafka(it, it.workload.skew),
         set: |it, text| {

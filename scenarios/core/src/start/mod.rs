@@ -24,6 +24,8 @@ use crate::scenario::{Phases, Scenario};
 /// Bytes per second at which a broker copies data from before the run, unless the scenario gives a rate. It is an
 /// assumption: less than half of a 1 Gbit/s link.
 pub const DEFAULT_COPY_RATE: u64 = 50_000_000;
+/// Bytes per second at which one thread recovers such data, unless the scenario gives a rate. It is an assumption too.
+pub const DEFAULT_RECOVERY_RATE: u64 = 200_000_000;
 /// Time before the end of the warm-up at which the reassignments start.
 pub const MOVES_BEFORE: Span = Span::from_secs(45);
 /// Time before the end of the warm-up at which servers get SIGTERM. It covers [`GRACE`] and a session timeout.
@@ -172,6 +174,17 @@ pub fn preset(scenario: &Scenario) -> Preset {
 /// Returns the bytes per second at which the current cluster's brokers copy data from before the run.
 pub fn copy_rate(scenario: &Scenario) -> u64 {
     of(scenario).and_then(|state| state.copy_rate).unwrap_or(DEFAULT_COPY_RATE)
+}
+
+/// Returns the bytes per second at which one thread of the current cluster recovers data from before the run.
+pub fn recovery_rate(scenario: &Scenario) -> u64 {
+    extras::recovery_rate(&scenario.cluster.kafka).unwrap_or(DEFAULT_RECOVERY_RATE)
+}
+
+/// Returns whether a log of the current cluster has data from before the run.
+pub fn has_sizes(scenario: &Scenario) -> bool {
+    let has_data = |it: &PartitionStart| it.size > 0 || it.lag.values().any(|bytes| *bytes > 0);
+    of(scenario).is_some_and(|state| partitions(state).any(has_data))
 }
 
 /// Returns the scenarios that each lack one part of the current cluster's state, the largest parts first.

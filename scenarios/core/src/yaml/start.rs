@@ -12,8 +12,8 @@ use crate::scenario::Scenario;
 use crate::start::{self, MAX_GROUP_PAUSE, TopicRules};
 use crate::units::{self, show_span};
 
-/// Reads the state of the scenario's current cluster.
-pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> StartState {
+/// Reads the state of the scenario's current cluster, and stores its recovery rate.
+pub(super) fn read(item: &Item<'_>, scenario: &mut Scenario) -> StartState {
     let mut fields = item.fields();
     let mut state = StartState::default();
     if !scenario.cluster.has_kafka() || scenario.cluster.kafka.migrates() {
@@ -25,6 +25,8 @@ pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> StartState {
     let is_positive = |text: &str| units::parse_rate_of_bytes(text).filter(|rate| *rate >= 1_000);
     let expected = format!("at least 1kB/s, as {}", units::RATE_OF_BYTES);
     state.copy_rate = fields.optional("copy_rate").and_then(|rate| rate.parsed(&expected, is_positive));
+    let recovery_rate = fields.optional("recovery_rate").and_then(|rate| rate.parsed(&expected, is_positive));
+    crate::extras::set_recovery_rate(&mut scenario.cluster.kafka, recovery_rate);
     if let Some(groups) = fields.optional("groups") {
         read_groups(&groups, scenario, &mut state);
     }

@@ -546,12 +546,23 @@ fn catch_up(timing: &Timing) -> Option<String> {
         return Some(format!("Never at the assumed {rate}, since the broker's logs grow faster."));
     };
 
-    let mut text = format!("{} after the restart", about(rejoin + copy));
+    let recovery = timing.log_recovery.map_or(Span::ZERO, |recovery| recovery.duration_ns);
+    let mut text = format!("{} after the restart", about(rejoin + recovery + copy));
     if timing.missed_bytes > 0 {
         text += &format!(", including {} to copy at an assumed {rate}", size(timing.missed_bytes));
     }
     if timing.write_rate.is_none() {
         text += ", plus the time to copy the missed writes, whose rate is unknown";
+    }
+    if let Some(recovery) = timing.log_recovery {
+        text += &format!(
+            ". Log recovery takes {} of that: up to {} of active segments, at an assumed {}/s per thread (--set \
+             start.recovery_rate) from a disk that reads {}/s",
+            about(recovery.duration_ns),
+            size(recovery.bytes),
+            size(recovery.thread_rate),
+            size(recovery.disk_rate)
+        );
     }
     Some(text + ".")
 }

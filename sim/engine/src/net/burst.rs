@@ -8,7 +8,7 @@ use super::topology::CERTAIN;
 use super::{Network, Pair, Path, flow_hash, stream};
 
 impl Network {
-    fn pair(&self, path: Path) -> &Pair {
+    pub(super) fn pair(&self, path: Path) -> &Pair {
         &self.pairs[usize::from(path.from.0) * self.hosts + usize::from(path.to.0)]
     }
 

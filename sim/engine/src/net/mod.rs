@@ -5,6 +5,7 @@
 //! already in flight when a partition begins still arrive. `connection` and [`tcp`] hold the stream state, which the
 //! kernel drives.
 
+pub mod bulk;
 mod burst;
 pub(crate) mod congestion;
 pub(crate) mod connection;

@@ -32,6 +32,8 @@ pub(crate) fn of(
         all.extend(impact.causes.iter().map(|cause| with_cluster(cause, scenario)));
     }
     violations::settle(&mut all);
+    // An unmet condition says less than the reason why it is unmet.
+    all.sort_by_key(|cause| (cause.id, cause.explains) == (CauseId::NotRecovered, Symptom::NoRecovery));
     select(all, effects, impact)
 }
 

@@ -1,15 +1,17 @@
 //! Replicas that lack data from before the run, which a scenario's `start` states only as a number of bytes.
 //!
-//! Such a replica does not fetch until it has copied its backlog. The copy takes its share of the broker's copy rate,
-//! or of the follower throttle, and puts no traffic on the simulated network.
+//! Such a replica does not fetch until it has copied its backlog. The run decides the rate of that copy, through
+//! [`super::sizes`].
 
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{TopicId, TopicPartition};
+use faultline_types::kafka::log_size::{RecoveryRates, unflushed};
 use faultline_types::kafka::start::Backlog;
 use faultline_types::observation::Observation;
 use faultline_types::time::Span;
 
 use super::ReplicaManager;
+use super::partition::{Partition, Shared};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::messages::{Ctx, Timer};
 
@@ -18,16 +20,48 @@ const TICKS_PER_SECOND: u64 = 2;
 /// The backlogs of one broker. They describe its disk, so they outlast a restart.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Backlogs {
-    left: ChunkedMap<TopicPartition, Backlog>,
+    pub(super) left: ChunkedMap<TopicPartition, Backlog>,
+    pub(super) recovery_rates: RecoveryRates,
+    /// The `segment.bytes` of each log with a stated size. A restarted broker learns it only after its recovery.
+    segment_bytes: ChunkedMap<TopicPartition, u32>,
     /// Whether the warm-up is over. Until then, the stated state holds.
     has_begun: bool,
-    /// Whether the last tick copied anything.
+    /// Whether the last tick completed a copy.
     is_copying: bool,
 }
 
 impl Backlogs {
     pub(super) fn holds(&self, id: TopicPartition) -> bool {
         self.left.contains_key(&id)
+    }
+
+    /// Returns the bytes from before the run that the recovery of a log reads. Without a recovery point, it reads all.
+    pub(super) fn bytes_to_recover(&self, partition: &Partition, shared: &Shared, point: Option<u64>) -> u64 {
+        let log = &partition.log;
+        // Retention deletes the oldest data first.
+        let has_old_data = self.has_begun && partition.topic_id.is_first() && log.log_start() == 0;
+        let Some(preset) = shared.config.preset.partition(partition.id).filter(|_| has_old_data) else { return 0 };
+        let size = match self.left.get(&partition.id) {
+            Some(Backlog::Bytes(missing)) => preset.size.saturating_sub(*missing),
+            Some(Backlog::Stuck) | None => preset.size,
+        };
+
+        let Some(point) = point else { return size };
+        // The old data ends in the first simulated segment, which may have been rolled and flushed since.
+        if log.bytes_to_recover(point) < log.size() {
+            return 0;
+        }
+        let segment = self.segment_bytes.get(&partition.id).unwrap_or(&shared.config.log_segment_bytes);
+        unflushed(size, u64::from(*segment).saturating_sub(log.size()))
+    }
+
+    /// Remembers the segment size of a log whose broker is about to lose its configuration.
+    pub(super) fn note_segment_size(&mut self, partition: &Partition) {
+        if let Some(config) = &partition.overrides
+            && config.preset.partition(partition.id).is_some_and(|preset| preset.size > 0)
+        {
+            self.segment_bytes.insert(partition.id, config.log_segment_bytes);
+        }
     }
 
     /// Sets or removes the backlog of a replica.
@@ -53,7 +87,7 @@ impl ReplicaManager {
         !self.backlogs.has_begun && self.shared.config.preset.copy_rate().is_some()
     }
 
-    /// Returns whether a backlog is shrinking.
+    /// Returns whether a copy has just been completed.
     pub(crate) fn is_copying(&self) -> bool {
         self.backlogs.is_copying
     }
@@ -75,39 +109,36 @@ impl ReplicaManager {
         }
     }
 
-    /// Copies one tick's bytes, and starts the fetchers of the replicas that are done.
-    pub(crate) fn copy_backlogs(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache) {
+    /// Continues the log recovery, or starts the fetchers of the replicas that have copied their backlogs.
+    pub(crate) fn on_backlog_timer(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache) {
+        if !self.loaded {
+            return self.recover_old_data(ctx);
+        }
         self.schedule_copies(ctx);
-        let Some(rate) = self.shared.config.preset.copy_rate().filter(|_| self.backlogs.has_begun) else { return };
+        if !self.backlogs.has_begun {
+            return;
+        }
 
-        let mut copies = Vec::new();
+        for quota in [&mut self.shared.quotas.leader, &mut self.shared.quotas.follower] {
+            let copied = std::mem::take(&mut quota.copied);
+            if copied > 0 {
+                quota.record(ctx.now, copied);
+            }
+        }
+
+        let mut done = Vec::new();
         for (id, backlog) in &self.backlogs.left {
-            if let (Backlog::Bytes(bytes), Some(partition)) = (backlog, self.partitions.get(*id))
+            if let (Backlog::Bytes(0), Some(partition)) = (backlog, self.partitions.get(*id))
                 && let Some(leader) = partition.leader.filter(|leader| cache.is_alive(*leader))
                 && leader != self.shared.broker
             {
-                copies.push((*bytes, *id, leader, partition.throttled.as_follower));
+                done.push((*id, leader));
             }
         }
-        self.backlogs.is_copying = !copies.is_empty();
+        self.backlogs.is_copying = !done.is_empty();
 
-        // Fetchers serve their partitions in turn. The smallest go first, so that the others get what they leave.
-        copies.sort_unstable();
-        let mut budget = rate / TICKS_PER_SECOND;
-        let mut throttled_budget = self.shared.quotas.follower.limit.map_or(u64::MAX, |it| it / TICKS_PER_SECOND);
-        let mut throttled_left = copies.iter().filter(|(.., is_throttled)| *is_throttled).count() as u64;
-        for (done, &(bytes, id, leader, is_throttled)) in copies.iter().enumerate() {
-            let mut copied = bytes.min(budget.div_ceil((copies.len() - done) as u64));
-            if is_throttled {
-                copied = copied.min(throttled_budget.div_ceil(throttled_left));
-                throttled_budget -= copied;
-                throttled_left -= 1;
-            }
-            budget -= copied;
-
-            if copied < bytes {
-                self.backlogs.left.insert(id, Backlog::Bytes(bytes - copied));
-            } else if !self.shared.is_shutting_down && !self.shared.is_in_controlled_shutdown {
+        if !self.shared.is_shutting_down && !self.shared.is_in_controlled_shutdown {
+            for (id, leader) in done {
                 self.backlogs.set(ctx, id, None);
                 self.add_fetcher(id, leader);
             }

@@ -162,7 +162,7 @@ impl ReplicaManager {
     }
 
     /// `AbstractFetcherManager.getFetcherId`.
-    fn fetcher_of(&self, id: TopicPartition, source: BrokerId) -> FetcherId {
+    pub(super) fn fetcher_of(&self, id: TopicPartition, source: BrokerId) -> FetcherId {
         let fetchers = self.shared.config.num_replica_fetchers.max(1);
         if fetchers == 1 {
             return (source, 0);

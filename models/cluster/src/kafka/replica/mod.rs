@@ -19,7 +19,7 @@
 //! | `selector` | preferred read replicas | `ReplicaSelector` |
 //! | `log_config`, `throttle` | topic settings, quotas | `DynamicLogConfig`, `ReplicationQuotaManager` |
 //! | `observers` | promotion and demotion of observers | only in Confluent Server |
-//! | `backlog` | data from before the run | |
+//! | `backlog`, `sizes` | data from before the run | |
 //! | `deletion` | deletion of replicas | `LogManager.asyncDelete` |
 //! | `inspect` | state for the comparison with Kafka's classes | |
 //! | `invariants` | internal assertions | |
@@ -63,6 +63,7 @@ mod retention;
 mod segments;
 mod selector;
 mod session;
+pub mod sizes;
 mod small_files;
 mod storage;
 #[cfg(test)]

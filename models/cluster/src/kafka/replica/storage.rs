@@ -219,6 +219,7 @@ impl ReplicaManager {
         let mut survivors = Partitions::default();
         let (online, offline) = (std::mem::take(&mut self.partitions), std::mem::take(&mut self.offline));
         for partition in online.values().chain(offline.values()) {
+            self.backlogs.note_segment_size(partition);
             let mut log = partition.log.clone();
             lost |= match loss {
                 Loss::Memory => false,

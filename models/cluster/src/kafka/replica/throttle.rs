@@ -21,6 +21,8 @@ const WINDOW: Span = Span::from_secs(11);
 pub(super) struct Quota {
     /// Bytes per second; `None` if there is no throttle.
     pub(super) limit: Option<u64>,
+    /// Bytes from before the run that were copied, and have yet to be recorded.
+    pub(super) copied: u64,
     /// Start and bytes of each sample, oldest first.
     samples: VecDeque<(Instant, u64)>,
 }

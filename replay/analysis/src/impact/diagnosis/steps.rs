@@ -5,6 +5,7 @@ use faultline_types::kafka::dynamic_config::Throttle;
 
 use super::{Diagnosis, Reason};
 use crate::impact::obstacle::Obstacle;
+use crate::impact::sizes::SizeLog;
 use crate::impact::state::{Absence, Partition};
 
 impl Diagnosis<'_> {
@@ -28,6 +29,9 @@ impl Diagnosis<'_> {
         let obstacle = |replica: &ProcessId| {
             if let Some(step) = operations.removed.get(replica) {
                 return Some(Obstacle::BrokerRemoved { partition: id, broker: *replica, step: step.clone() });
+            }
+            if let Some(work) = SizeLog::work(state, *replica, id) {
+                return Some(work.obstacle(state));
             }
             let follower = state.identity(*replica).filter(|_| !partition.isr.contains(replica))?;
             let leader = partition.leader.filter(|leader| state.reaches(*leader, *replica))?;

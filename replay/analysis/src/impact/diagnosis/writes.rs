@@ -11,6 +11,7 @@ use super::chain::{Hop, Subject};
 use super::harm::Hindrance;
 use super::{Chain, Diagnosis, Premise, Reason, Wait};
 use crate::impact::STALL;
+use crate::impact::sizes::SizeLog;
 use crate::impact::state::{Absence, MinIsr};
 
 /// Time that an election takes after a session has expired: a ZooKeeper tick, and the controller's work.
@@ -68,6 +69,9 @@ impl Diagnosis<'_> {
             Some(ErrorCode::InvalidTimestamp) => {
                 let faults = self.state.faults.of_clocks([client, leader].map(|it| self.state.host(it)));
                 return Reason::ClockSkew { producer: client }.by(faults);
+            }
+            Some(ErrorCode::RecordListTooLarge) if !self.state.is_application(client) => {
+                return Reason::ExceedsSegment(client).into();
             }
             // Other records of a real client may be small enough.
             Some(_) if !self.state.is_application(client) => return Reason::TooLarge { producer: client }.into(),
@@ -140,8 +144,12 @@ impl Diagnosis<'_> {
     }
 
     /// Explains why the last leader does not lead although it has restarted.
-    fn not_reelected(&self, Wait { partition, leader, since, .. }: Wait) -> Chain {
+    fn not_reelected(&self, Wait { id, partition, leader, since, .. }: Wait) -> Chain {
         let state = self.state;
+        // A KRaft broker registers before it recovers its logs.
+        if let Some(work) = SizeLog::work(state, leader, id) {
+            return Reason::Operation(work.obstacle(state)).into();
+        }
         let Some(stop) = state.faults.last_stop(leader).filter(|stop| stop.until >= since) else {
             return Chain::unknown();
         };

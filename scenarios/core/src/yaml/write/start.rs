@@ -10,8 +10,11 @@ use crate::units::{show_rate_of_bytes, show_size};
 
 /// Prints the state of the current cluster, as far as it fits the cluster.
 pub(super) fn start(out: &mut Text, scenario: &Scenario) {
-    let Some(state) = start::of(scenario) else { return };
-    let state = start::fitted(scenario, state.clone());
+    let recovery_rate = crate::extras::recovery_rate(&scenario.cluster.kafka);
+    if start::of(scenario).is_none() && recovery_rate.is_none() {
+        return;
+    }
+    let state = start::fitted(scenario, start::of(scenario).cloned().unwrap_or_default());
     let kind = |id: &BrokerId| if scenario.cluster.kafka.broker(*id).is_some() { "broker" } else { "controller" };
     let nodes = state.stopped.iter().map(|id| format!("{}{id}", kind(id)));
     let stopped: Vec<String> = nodes.chain(state.stopped_servers.iter().map(|sid| format!("zk{sid}"))).collect();
@@ -22,6 +25,9 @@ pub(super) fn start(out: &mut Text, scenario: &Scenario) {
         }
         if let Some(rate) = state.copy_rate {
             out.field("copy_rate", show_rate_of_bytes(rate));
+        }
+        if let Some(rate) = recovery_rate {
+            out.field("recovery_rate", show_rate_of_bytes(rate));
         }
         out.map("groups", |out| {
             for (name, group) in &state.groups {

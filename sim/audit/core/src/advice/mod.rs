@@ -12,6 +12,7 @@ mod goal;
 mod search;
 mod sequence;
 mod setting;
+mod sizes;
 mod throughput;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -169,22 +170,22 @@ impl Fixes {
 impl Fix {
     /// Returns the `--set` arguments, if they make the whole change.
     fn arguments(&self) -> Option<Vec<String>> {
-        let Change { settings, layout, sequence, action } = &self.change;
-        if !layout.is_empty() || sequence.is_some() || action.is_some() {
+        let Change { settings, layout, throttle, sequence, action } = &self.change;
+        if !layout.is_empty() || sequence.is_some() || action.is_some() || throttle.is_some() {
             return None;
         }
         Some(settings.iter().map(Setting::argument).collect())
     }
 
     fn text(&self) -> String {
-        let Change { settings, layout, sequence, action } = &self.change;
+        let Change { settings, layout, throttle, sequence, action } = &self.change;
         let flag = |setting: &Setting| format!("--set {}={}", quoted([&setting.key]), quoted([&setting.value]));
         let mut flags = Vec::from_iter(settings.iter().map(flag));
         if let Some(action) = action {
             flags.push(format!("--fault {}", quoted([&action.phrase])));
         }
 
-        if layout.is_empty() && sequence.is_none() {
+        if layout.is_empty() && sequence.is_none() && throttle.is_none() {
             self.paragraph(&format!("Rerun with `{}`", flags.join(" ")), &self.gains)
         } else {
             self.paragraph("Rerun", &self.gains)
@@ -259,6 +260,7 @@ pub fn suggest(scenario: &Scenario, result: &mut RunResult) {
 fn instruction(change: &Change, scenario: &Scenario) -> String {
     let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
     sentences.extend(change.action.iter().map(|action| action.text.clone()));
+    sentences.extend(change.throttle.map(sizes::throttle_instruction));
     sentences.extend(change.layout.iter().map(|change| change.text(scenario) + "."));
     if !change.settings.is_empty() {
         let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();

@@ -18,7 +18,7 @@ use super::candidates::{self, Candidate};
 use super::figure::Figure;
 use super::goal::Goal;
 use super::setting::Change;
-use super::{Fix, Fixes, action, cluster, sequence};
+use super::{Fix, Fixes, action, cluster, sequence, sizes};
 
 /// Maximum number of changes in one fix.
 const MAX_COMBINED: usize = 4;
@@ -330,6 +330,10 @@ impl Search<'_> {
         if let Some(action) = &change.action {
             phrase::add(&mut scenario, std::slice::from_ref(&action.phrase)).ok()?;
             schedule = Schedule::draw(&scenario, self.plan.seeds.faults);
+        }
+        if let Some(rate) = change.throttle {
+            scenario.faults.iter_mut().for_each(|planned| sizes::raise_throttle(&mut planned.fault, rate));
+            schedule.faults.iter_mut().for_each(|timed| sizes::raise_throttle(&mut timed.fault, rate));
         }
         if !change.layout.is_empty() {
             cluster::follow_sites(&mut schedule, &self.plan.scenario, &scenario);

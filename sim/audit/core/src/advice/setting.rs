@@ -12,6 +12,7 @@ use faultline_types::kafka::profile::ClientProfile;
 
 use super::action::{self, Action};
 use super::sequence::Sequence;
+use super::sizes;
 
 /// One `--set` argument.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,6 +50,8 @@ pub(super) struct Change {
     pub(super) settings: Vec<Setting>,
     /// The audit's changes that no setting expresses.
     pub(super) layout: Vec<crate::change::Change>,
+    /// The rate to which the steps' replication throttles are raised.
+    pub(super) throttle: Option<u64>,
     pub(super) sequence: Option<Sequence>,
     pub(super) action: Option<Action>,
 }
@@ -62,15 +65,30 @@ impl Change {
     pub(super) fn edits(&self, scenario: &Scenario) -> BTreeSet<String> {
         let layout = self.layout.iter().map(|change| change.text(scenario));
         let sequence = self.sequence.iter().map(|sequence| sequence.text.clone());
+        let throttle = self.throttle.map(sizes::throttle_instruction);
         let action = self.action.iter().map(|action| action.phrase.clone());
-        self.settings.iter().map(Setting::argument).chain(layout).chain(sequence).chain(action).collect()
+        self.settings
+            .iter()
+            .map(Setting::argument)
+            .chain(layout)
+            .chain(sequence)
+            .chain(action)
+            .chain(throttle)
+            .collect()
     }
 
     /// Returns the drawbacks that the faults of one run may not show.
     pub(super) fn risks(&self, scenario: &Scenario) -> BTreeSet<String> {
         let of_layout = self.layout.iter().filter_map(|change| change.trade_off(scenario));
+        let of_throttle = self.throttle.map(|_| sizes::THROTTLE_RISK.to_owned());
         let of_action = self.action.iter().map(|_| action::RISK.to_owned());
-        self.settings.iter().filter_map(|setting| setting.risk.clone()).chain(of_layout).chain(of_action).collect()
+        self.settings
+            .iter()
+            .filter_map(|setting| setting.risk.clone())
+            .chain(of_layout)
+            .chain(of_action)
+            .chain(of_throttle)
+            .collect()
     }
 
     /// Adds the edits of a later change. Of the settings with one key, the last counts.
@@ -80,6 +98,7 @@ impl Change {
             self.settings.push(setting);
         }
         self.layout.extend(later.layout);
+        self.throttle = later.throttle.max(self.throttle);
         self.action = later.action.or(self.action);
         self.sequence = later.sequence.or(self.sequence);
         self

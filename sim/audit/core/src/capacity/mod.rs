@@ -12,6 +12,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::mirror::Mirror;
 use faultline_scenario::topology::SiteId;
 use faultline_scenario::units::Share;
+use faultline_types::kafka::log_size;
 use serde::Serialize;
 
 use self::connections::{ASSUMED_PARTITIONS, Connection, Placement};
@@ -153,11 +154,8 @@ impl Usage {
 
     /// Returns the seconds that it needs for a backlog of `seconds` of traffic, while that traffic continues.
     fn catch_up(&self, seconds: f64) -> Option<u64> {
-        if !self.keeps_up() {
-            return None;
-        }
-        // Only the spare capacity works off the backlog.
-        Some((seconds * self.share() / (1.0 - self.share())).ceil() as u64)
+        let time = log_size::catch_up((seconds * self.load as f64) as u64, self.capacity, self.load)?;
+        Some(time.as_ns().div_ceil(1_000_000_000))
     }
 }
 
