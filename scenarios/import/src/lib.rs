@@ -29,6 +29,7 @@
 //! | `compose` | Docker Compose projects, and scripts that call `docker run` |
 //! | `kubernetes` | Workloads, Helm values, and the resources of Strimzi and Confluent for Kubernetes |
 //! | `container` | The image, variables, command and mounts of a container, for `compose` and `kubernetes` |
+//! | `supervisor` | Probes, grace periods and restart policies, for `kubernetes` and from systemd units |
 //! | `terraform` | Amazon MSK, in HCL or in the output of `terraform show -json` |
 //!
 //! `reassignment` applies a plan of `kafka-reassign-partitions` to an imported cluster. `imported` defines
@@ -51,6 +52,7 @@ mod reassignment;
 mod remarks;
 mod search;
 mod setup;
+mod supervisor;
 mod terraform;
 mod topics;
 

@@ -12,10 +12,7 @@ fn unknown_fields_and_resources_are_reported() {
         (of_strimzi("stretch: {}"), "k.yaml:4: `spec.kafka.stretch`"),
         (of_strimzi("version: latest"), "k.yaml:4: `spec.kafka.version`"),
         (of_strimzi("config: {min.insync.replicas: [2]}"), "k.yaml:4: `spec.kafka.config.min.insync.replicas[0]`"),
-        (
-            of_strimzi("template: {pod: {terminationGracePeriodSeconds: 5}}"),
-            "k.yaml:4: `spec.kafka.template.pod.termination",
-        ),
+        (of_strimzi("template: {pod: {schedulerName: own}}"), "k.yaml:4: `spec.kafka.template.pod.schedulerName`"),
         (
             of_strimzi("storage: {type: ephemeral}"),
             "k.yaml:4: `spec.kafka.storage.type`: a replaced pod loses its data",

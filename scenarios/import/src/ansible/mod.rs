@@ -41,6 +41,7 @@ use crate::properties::brokers::is_modelled;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
 use crate::remarks::findings::Hidden;
+use crate::supervisor::systemd;
 
 /// Maximum number of passes that expand variables within variables.
 const ROUNDS: usize = 4;
@@ -339,8 +340,13 @@ impl Deployment<'_> {
             let release = self.kafka(host).or_else(|| played.kafka.clone());
             Source { is_counted: machine.is_some(), machine, release, ..source }
         };
+        let installed = |file: &Stored, findings: &mut Findings| {
+            let mut source = self.source(&file.text, findings);
+            source.timers = systemd::timers(&played.units[&file.host], &source, &file.path, findings);
+            on(&file.host, source)
+        };
         if !played.brokers.is_empty() && (played.is_whole || self.inventory.hosts.is_empty() && templates.len() == 1) {
-            return played.brokers.iter().map(|file| on(&file.host, self.source(&file.text, findings))).collect();
+            return played.brokers.iter().map(|file| installed(file, findings)).collect();
         }
 
         if self.inventory.hosts.is_empty() {
@@ -354,7 +360,7 @@ impl Deployment<'_> {
             let role = if brokers.contains(&host.as_str()) { Role::Broker } else { Role::Controller };
             let own: Vec<&Stored> = played.brokers.iter().filter(|file| file.host == *host).collect();
             if !own.is_empty() {
-                sources.extend(own.iter().map(|file| on(host, self.source(&file.text, findings))));
+                sources.extend(own.iter().map(|file| installed(file, findings)));
             } else if let Some(template) = self.template(host, templates) {
                 sources.push(on(host, self.filled(template, &self.context(host, &shared), findings)));
             } else {

@@ -1,6 +1,8 @@
 //! The files that a deployment's tasks leave on its hosts. The tasks come from the given playbooks, or else from the
 //! templates' roles.
 
+use std::collections::BTreeMap;
+
 use faultline_types::zk::release::ZooKeeperRelease;
 
 use super::files::{Loaded, path};
@@ -8,6 +10,7 @@ use super::plays::{PlaybookRunner, Scope};
 use crate::assemble::several::{File, Files};
 use crate::properties::release::Named;
 use crate::setup::{self, Machines, Stored};
+use crate::supervisor::systemd::Unit;
 use crate::{Beside, Findings, Kind, NoteKind, Place};
 
 /// The servers' configuration files after all tasks have run.
@@ -16,6 +19,8 @@ pub(super) struct TaskResults {
     /// Broker files, in inventory order.
     pub(super) brokers: Vec<Stored>,
     pub(super) servers: Vec<Stored>,
+    /// The systemd units of each broker's host.
+    pub(super) units: BTreeMap<String, Vec<Unit>>,
     /// Whether playbooks determined which hosts get the files.
     pub(super) is_whole: bool,
     /// Versions of the downloaded archives.
@@ -73,6 +78,7 @@ impl TaskResults {
         };
         let brokers = of(Kind::Broker, files.brokers);
         let servers = of(Kind::Ensemble, files.ensembles);
-        Self { brokers, servers, is_whole, kafka: machines.kafka, zookeeper: machines.zookeeper }
+        let units = brokers.iter().map(|file| (file.host.clone(), machines.units(&file.host))).collect();
+        Self { brokers, servers, units, is_whole, kafka: machines.kafka, zookeeper: machines.zookeeper }
     }
 }

@@ -10,6 +10,7 @@ use super::plays::{PlaybookRunner, Scope};
 use super::{jinja, resolved};
 use crate::setup::modules::{self, Arguments, EDITORS};
 use crate::setup::{Origin, Text, paths, shell};
+use crate::supervisor::systemd;
 use crate::{Kind, setup};
 
 /// Key of the free-form argument, such as the command of `shell` or the file of `include`.
@@ -237,7 +238,11 @@ impl PlaybookRunner<'_, '_> {
         let is_directory = to.ends_with('/') || !paths::name(to).contains(['.', '$']);
         let to =
             if is_directory { format!("{}/{}", to.trim_end_matches('/'), paths::name(from)) } else { to.to_owned() };
-        if !paths::is_configuration(&to) && ![".sh", ".service"].iter().any(|end| to.ends_with(end)) {
+        // A unit's path often depends on the host's distribution, and only its name matters.
+        let unit = paths::name(from).trim_end_matches(".j2");
+        let to =
+            if to.contains('$') && !systemd::is_path(&to) && systemd::is_path(unit) { unit.to_owned() } else { to };
+        if !paths::is_configuration(&to) && !to.ends_with(".sh") && !systemd::is_path(&to) {
             return;
         }
 

@@ -16,7 +16,7 @@ use crate::properties::kraft_options::{self, Options};
 use crate::properties::source::{Source, has_placeholder};
 use crate::properties::zoo_cfg::ZooCfg;
 use crate::remarks::findings::{Assembled, Hidden};
-use crate::{Answers, AnyKafka, Findings, ImportError, Version, assemble, place};
+use crate::{Answers, AnyKafka, Findings, ImportError, Version, assemble, place, supervisor};
 
 const ROLES: &str = "process.roles";
 const MIN_ISR: &str = "min.insync.replicas";
@@ -163,6 +163,7 @@ pub(crate) fn import(
         kafka.configure_controllers(options);
     }
 
+    supervisor::apply(&mut kafka, &files, &alone);
     assemble::check_replication(&files, answers, &mut findings);
     let cluster = Cluster { zookeeper: ZooKeeper::none(), kafka };
     findings.finish(placed.topology, cluster, answers)

@@ -32,7 +32,9 @@ use crate::properties::zoo_cfg::ZooCfg;
 use crate::properties::{listeners, release};
 use crate::remarks::findings::Assembled;
 use crate::terraform::msk;
-use crate::{Answers, AnyKafka, Findings, ImportError, MAX_BROKERS, Place, UNKNOWN_SERVERS, Version, place};
+use crate::{
+    Answers, AnyKafka, Findings, ImportError, MAX_BROKERS, Place, UNKNOWN_SERVERS, Version, place, supervisor,
+};
 
 /// Builds a cluster from parsed configurations of any origin.
 pub(crate) fn import(
@@ -290,7 +292,8 @@ fn assemble(
         }
     };
     let brokers = files.iter().zip(&placed.brokers).map(broker).collect();
-    let kafka = Kafka { version: FIXED.to_owned(), defects: Defects::NONE, brokers, quorum: None };
+    let mut kafka = Kafka { version: FIXED.to_owned(), defects: Defects::NONE, brokers, quorum: None };
+    supervisor::apply(&mut kafka, &files, &[]);
     check_replication(&files, answers, findings);
     (placed.topology, Cluster { zookeeper, kafka })
 }

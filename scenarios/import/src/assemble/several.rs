@@ -26,6 +26,7 @@ use crate::kubernetes::scheduling::Basis;
 use crate::mirror_maker::copies::{Copy, Replicator};
 use crate::mirror_maker::{self, Flows};
 use crate::properties::source::Source;
+use crate::supervisor::systemd;
 use crate::terraform::{msk, show};
 use crate::topics::{self, Target, Topics};
 use crate::{
@@ -76,7 +77,17 @@ pub struct Imported {
 /// # Errors
 /// All errors found in the files and in those they refer to.
 pub fn clusters(files: &Files<'_>, read_file: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
-    let errors = match read(files, read_file, answers, true) {
+    clusters_with_units(files, &[], read_file, answers)
+}
+
+/// Like [`clusters`], with the systemd units that start the nodes.
+pub(crate) fn clusters_with_units(
+    files: &Files<'_>,
+    units: &[File<'_>],
+    read_file: Beside<'_>,
+    answers: &Answers,
+) -> Result<Imported, Vec<ImportError>> {
+    let errors = match read(files, units, read_file, answers, true) {
         Ok(imported) => return Ok(imported),
         Err(errors) => errors,
     };
@@ -92,7 +103,7 @@ pub fn clusters(files: &Files<'_>, read_file: Beside<'_>, answers: &Answers) -> 
         return Err(errors);
     }
 
-    let Ok(mut imported) = read(files, read_file, answers, false) else {
+    let Ok(mut imported) = read(files, units, read_file, answers, false) else {
         return Err(errors);
     };
     if let (Some((_, cluster)), Some(ImportError { file, line, message })) =
@@ -127,6 +138,7 @@ pub fn live_cluster(files: &Files<'_>, answers: &Answers) -> Result<Imported, Ve
 /// Like `clusters`. Scripts and tasks are interpreted only if `follows` is set.
 fn read(
     files: &Files<'_>,
+    units: &[File<'_>],
     read_file: Beside<'_>,
     answers: &Answers,
     follows: bool,
@@ -141,6 +153,7 @@ fn read(
     );
 
     let mut findings = Findings::default();
+    let chart_version = files.descriptions.iter().find_map(|(_, text)| release::version(text));
     // Text copied from a Markdown page may still have its code fence.
     let descriptions: Vec<(&str, Cow<'_, str>)> =
         files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text, &mut findings))).collect();
@@ -173,7 +186,7 @@ fn read(
         return Err(findings.errors);
     }
 
-    let Read { groups, replicators: found, lines } = if let Some(groups) = deployed {
+    let Read { mut groups, replicators: found, lines } = if let Some(groups) = deployed {
         for (file, text) in files.descriptions {
             let other = || (1, "the cluster comes from the inventory or the templates".to_owned());
             let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
@@ -195,9 +208,10 @@ fn read(
         let has_values = files.descriptions.iter().any(|(_, text)| is_values_of_known_chart(text));
         let changes = files.deployments.iter().filter(|(file, _)| has_values && is_yaml(file));
         let descriptions: Vec<File<'_>> = files.descriptions.iter().chain(changes).copied().collect();
-        describe::read(&descriptions, &own, are_several, &of_first, &mut findings)
+        describe::read(&descriptions, &own, are_several, chart_version.as_deref(), &of_first, &mut findings)
     };
     replicators.extend(found);
+    systemd::supervise(&mut groups, units, read_file, &mut findings);
 
     let is_empty_import =
         !files.descriptions.is_empty() && replicators.is_empty() && groups.iter().all(|group| group.brokers.is_empty());

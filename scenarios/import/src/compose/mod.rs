@@ -216,6 +216,7 @@ impl<'a> Reader<'a, '_> {
             region: None,
             // A restarted container keeps its files.
             is_ephemeral: false,
+            timers: None,
         };
 
         // Confluent's images regenerate the file, unless the command bypasses their entry script.

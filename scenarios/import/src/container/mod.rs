@@ -22,6 +22,8 @@ pub(crate) mod zookeeper_variables;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use faultline_scenario::supervisor::Timers;
+
 use self::images::Image;
 use self::zookeeper_variables::{camel_case, server_line};
 use super::properties::Property;
@@ -70,6 +72,8 @@ pub(super) struct Container {
     pub(super) region: Option<String>,
     /// Whether it has no volume that outlives its pod.
     pub(super) is_ephemeral: bool,
+    /// The timers of the kubelet, if it is a Kafka node in a pod.
+    pub(super) timers: Option<Timers>,
 }
 
 /// The number of replicas and their naming scheme.
@@ -672,6 +676,7 @@ impl Container {
             None => Source::new(&self.file, self.line, own),
         };
         source.is_ephemeral = self.is_ephemeral;
+        source.timers.clone_from(&self.timers);
         source.is_confluent_server = self.image.is_confluent_server();
         for property in &mut source.properties {
             let names_hosts = ["zookeeper.connect", "controller.quorum."];
@@ -708,7 +713,7 @@ impl Container {
     }
 
     /// Returns the broker's configuration.
-    fn broker(&self, aliases: &BTreeMap<String, String>) -> Source {
+    pub(super) fn broker(&self, aliases: &BTreeMap<String, String>) -> Source {
         let mut properties: Vec<Property> =
             self.environment.iter().filter_map(|variable| self.broker_property(variable)).collect();
         if matches!(self.replicas, Replicas::Ordinals(_)) && self.has(&["BROKER_ID_COMMAND"]) {

@@ -52,11 +52,12 @@ impl Lines {
 }
 
 /// Imports cluster descriptions. `own` holds property files of the described processes. `are_several` is set if the
-/// files are already known to describe several clusters.
+/// files are already known to describe several clusters. `chart_version` comes from a resource of Flux or Argo CD.
 pub(crate) fn read(
     files: &[File<'_>],
     own: &[File<'_>],
     are_several: bool,
+    chart_version: Option<&str>,
     read_file: Beside<'_>,
     findings: &mut Findings,
 ) -> Read {
@@ -100,7 +101,7 @@ pub(crate) fn read(
         && let Some((node, lines)) = values::together(files, read_file)
     {
         Read {
-            groups: vec![helm::read(&Document { file: first, node }, read_file, findings)],
+            groups: vec![helm::read(&Document { file: first, node }, &lines, chart_version, read_file, findings)],
             lines,
             ..Read::default()
         }

@@ -12,8 +12,10 @@ use faultline_scenario::yaml::node;
 use super::describe;
 use super::detect::{PIPED_YAML, is_rendered_json};
 use super::storage::{HEAD, Storage, concatenate, selected, variable_files};
+use crate::assemble::several::clusters_with_units;
 use crate::census::accounting::{self, Text};
 use crate::search::{Selection, normal};
+use crate::supervisor::systemd;
 use crate::{Answers, Files, Import, Imported, Kind, Remark, clients};
 
 /// Most levels of directories below `group_vars/NAME`.
@@ -49,6 +51,8 @@ pub struct Sorted {
     pub deployments: Vec<(String, String)>,
     /// [`Kind::Topics`].
     pub topics: Vec<(String, String)>,
+    /// systemd units and their drop-ins.
+    units: Vec<(String, String)>,
     /// Concatenated contents of the files for `docker compose --env-file`.
     variables: Option<String>,
     /// Path and text of the arguments of no known kind. Kafka ships a dozen next to `server.properties`.
@@ -174,6 +178,11 @@ impl Sorted {
             }
         }
 
+        if systemd::is_unit(&text) || systemd::unit_of_drop_in(&name).is_some() {
+            self.units.push((name, text));
+            return Ok(());
+        }
+
         let kind = crate::kind(&name, &text);
         tracing::debug!(file = name, ?kind, "classified an input file");
         let list = match kind {
@@ -206,6 +215,11 @@ impl Sorted {
             self.ensemble.push((path.display().to_string(), storage.read_properties(&path)?));
         }
 
+        if let Some((name, _)) = self.units.first()
+            && !self.has_servers()
+        {
+            return Err(format!("{name}: this is a systemd unit; pass the brokers' files too"));
+        }
         match self.others.first() {
             Some((name, _)) if self.imported().next().is_none() => {
                 Err(self.refusal.clone().unwrap_or_else(|| format!("{name}: {}", program(name).unwrap_or(EXPECTED))))
@@ -272,7 +286,8 @@ impl Sorted {
             deployments: &borrowed(&self.deployments),
             topics: &borrowed(&self.topics),
         };
-        let imported = crate::clusters(&files, &read_file, answers).map_err(|errors| lines(&errors));
+        let imported =
+            clusters_with_units(&files, &borrowed(&self.units), &read_file, answers).map_err(|errors| lines(&errors));
         (imported, referred.take())
     }
 
@@ -350,7 +365,8 @@ impl Sorted {
         let is_scanned = |file: &&(String, String)| crate::is_yaml(&file.0) || !self.topics.contains(file);
         let read = self.imported().filter(is_scanned).map(|(file, text)| (file, text)).chain(referred);
         let mut texts = Vec::from_iter(read.map(|(file, text)| Text { file, text, is_read: true, is_doubtful: false }));
-        texts.extend(self.others.iter().chain(others).map(|(file, text)| Text {
+        // Only the timers of a unit are read, and its command may override properties.
+        texts.extend(self.others.iter().chain(&self.units).chain(others).map(|(file, text)| Text {
             file,
             text,
             is_read: false,
@@ -363,7 +379,8 @@ impl Sorted {
         accounting::apply(import, &texts, excluded);
 
         let is_unused = |text: &&Text<'_>| {
-            !text.is_read && !self.others.iter().chain(&self.variants).any(|(name, _)| name == text.file)
+            !text.is_read
+                && !self.others.iter().chain(&self.units).chain(&self.variants).any(|(name, _)| name == text.file)
         };
         let unused = Vec::from_iter(texts.iter().filter(is_unused).map(|text| text.file));
         if !unused.is_empty() {

@@ -97,7 +97,7 @@ enum Mark {
 
 impl Fields {
     /// Creates a record for Helm values or a pod, in which empty and disabled sections have no effect.
-    pub(super) fn of_values() -> Self {
+    pub(crate) fn of_values() -> Self {
         Self { has_inert_sections: true, ..Self::default() }
     }
 
@@ -193,7 +193,7 @@ impl Fields {
     }
 
     /// Reports the field `key`, which holds `node`, unless it was understood.
-    pub(super) fn report_field(&self, place: Place<'_>, key: &str, node: &Node, path: &str, findings: &mut Findings) {
+    pub(crate) fn report_field(&self, place: Place<'_>, key: &str, node: &Node, path: &str, findings: &mut Findings) {
         let mark = self.marks.borrow().get(&std::ptr::from_ref(node)).cloned();
         match mark {
             Some(Mark::Read) => {}

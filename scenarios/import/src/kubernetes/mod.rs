@@ -34,6 +34,7 @@ use crate::container::images::Image;
 use crate::input::describe::Document;
 use crate::properties::source::{Source, has_placeholder};
 use crate::remarks::findings::Hidden;
+use crate::supervisor::workload;
 
 /// Maximum length of a text after variable expansion, and of a variable name.
 const MAX_LENGTH: usize = 100_000;
@@ -67,6 +68,7 @@ pub(super) fn read(
 
     let mut containers = Vec::new();
     let mut pods = Vec::new();
+    let mut origins = Vec::new();
     let fields = Fields::of_values();
     for document in workloads() {
         let node = &document.node;
@@ -76,7 +78,7 @@ pub(super) fn read(
         let is_ordered = node.text("kind") == Some("StatefulSet");
         let replicas = if is_ordered { Replicas::Ordinals(count) } else { Replicas::FromOne(count) };
         let pod = pod_of(node);
-        for container in items(pod, "containers") {
+        for (index, container) in items(pod, "containers").iter().enumerate() {
             let mut environment = environment(container, &maps);
             let command = [words(container, "command"), words(container, "args")].join(" ");
             let mut command = expand_references(&command, &variables::of(&environment));
@@ -102,10 +104,12 @@ pub(super) fn read(
                 constraints: Constraints::read(document.file, pod, &fields),
                 region: None,
                 is_ephemeral: !has_persistent_volume(pod, container),
+                timers: None,
             };
             container.drop_regenerated_config();
             container.read_variables(findings);
             containers.push(container);
+            origins.push((node, index));
             pods.push((pod, resources::namespace(node)));
         }
     }
@@ -113,6 +117,12 @@ pub(super) fn read(
     let made = if own.is_empty() { config_map_sources(&containers, read_file, findings) } else { Vec::new() };
     let made: Vec<File<'_>> = made.iter().map(|(file, text)| (file.as_str(), text.as_str())).collect();
     assign_property_files(&mut containers, if own.is_empty() { &made } else { own }, findings);
+
+    for (container, (node, index)) in containers.iter_mut().zip(origins) {
+        if container.is_broker() {
+            container.timers = workload::read(node, index, container, findings);
+        }
+    }
 
     let of_brokers = containers.iter().zip(&pods).filter(|(container, _)| container.is_broker());
     let namespaces: BTreeSet<&str> =
@@ -182,7 +192,7 @@ fn config_map_sources(
 }
 
 /// Returns a workload's pod spec. The workload may itself be a Pod.
-fn pod_of(workload: &Node) -> &Node {
+pub(crate) fn pod_of(workload: &Node) -> &Node {
     let spec = workload.get("spec").unwrap_or(workload);
     spec.get("template").and_then(|template| template.get("spec")).unwrap_or(spec)
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use faultline_scenario::census::{MigrationSettings, Platform};
+use faultline_scenario::supervisor::Timers;
 use faultline_types::zk::release::ZooKeeperRelease;
 
 use super::Property;
@@ -41,6 +42,8 @@ pub(crate) struct Source {
     pub(crate) release: Option<Named>,
     /// Whether its logs end with its pod.
     pub(crate) is_ephemeral: bool,
+    /// The timers of its supervisor, if the files describe one.
+    pub(crate) timers: Option<Timers>,
     /// Whether its image is Confluent Server.
     pub(crate) is_confluent_server: bool,
     /// The platform's settings that matter to a migration to KRaft.
@@ -113,6 +116,7 @@ impl Source {
             is_colocated: false,
             release: None,
             is_ephemeral: false,
+            timers: None,
             is_confluent_server: false,
             migration: MigrationSettings::default(),
             zookeeper: None,

@@ -189,6 +189,14 @@ impl Selection {
         }
 
         let homes = Vec::from_iter(found.iter().map(|deployment| deployment.home.clone()));
+        // Other kinds of deployment install their own units, or have none.
+        let units = tree.of(Class::Unit).filter(is_unclaimed).filter(|entry| is_deployed(&entry.path, dir));
+        match chosen {
+            Some(own) if own.class == Class::Broker => paths.extend(deployments::nearest(units, &own.home, &homes)),
+            Some(_) => {}
+            None => paths.extend(units.map(|entry| entry.path.clone())),
+        }
+
         for entry in tree.entries.iter().filter(|entry| !paths.contains(&entry.path)) {
             if chosen.is_some_and(|own| own.has(&entry.path) || others.iter().any(|it| is_of_other(entry, it, own))) {
                 continue;

@@ -14,6 +14,7 @@ use crate::input::{describe, detect};
 use crate::kubernetes::helm::{self, release};
 use crate::kubernetes::strimzi::node_pools;
 use crate::kubernetes::{self, confluent, pods, strimzi};
+use crate::supervisor::systemd;
 use crate::terraform::show;
 use crate::{Kind, compose, is_terraform, is_topics, is_yaml, mirror_maker, topics};
 
@@ -128,6 +129,8 @@ pub(super) enum Class {
     Inventory,
     Playbook,
     Script,
+    /// A systemd unit that starts Kafka.
+    Unit,
     /// The source of a program that seems to set a weak `acks`, or to create a topic.
     Source,
     /// Any other configuration that mentions Kafka.
@@ -272,6 +275,10 @@ fn read(storage: &dyn Storage, path: PathBuf) -> Option<Entry> {
         }
         let entry = Entry { class: Class::Other, ..entry };
         return (is_infrastructure && entry.foreign_cluster().is_some()).then_some(entry);
+    }
+    if extension == "service" && storage.is_file(&path) {
+        let text = storage.head(&path).ok().filter(|text| systemd::is_unit(text))?;
+        return Some(Entry { path, text, class: Class::Unit });
     }
     let is_lock = ["package-lock.", "pnpm-lock.", ".lock."].iter().any(|mark| name.contains(mark));
     if !(is_configuration || TEXTS.contains(&extension)) || is_lock || !storage.is_file(&path) {

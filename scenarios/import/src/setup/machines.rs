@@ -13,6 +13,7 @@ use crate::compose::project;
 use crate::container::images::Image;
 use crate::properties::release::Named;
 use crate::remarks::findings::Hidden;
+use crate::supervisor::systemd::{self, Unit};
 use crate::{Beside, Kind, Note, NoteKind, kind_of_options, properties};
 
 /// Maximum number of files, and of started servers, across all hosts.
@@ -294,6 +295,12 @@ impl<'a> Machines<'a> {
         } else {
             self.too_many_files(&text);
         }
+    }
+
+    /// Returns the systemd units that start Kafka on a host.
+    pub(crate) fn units(&self, host: &str) -> Vec<Unit> {
+        let own = self.files.iter().filter(|file| file.host == host && file.is_written && systemd::is_path(&file.path));
+        systemd::units(own.map(|file| (file.path.as_str(), &file.text)))
     }
 
     /// Returns whether a server's configuration file was written.

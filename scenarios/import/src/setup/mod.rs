@@ -29,6 +29,7 @@ use crate::compose::project;
 use crate::container::written;
 use crate::properties::listeners::Known;
 use crate::properties::source::{Source, has_placeholder};
+use crate::supervisor::systemd;
 pub(super) use machines::{Machines, Stored};
 pub(super) use pattern::{Dialect, Pattern, Skipped};
 pub(super) use text::{Origin, Text};
@@ -83,10 +84,16 @@ pub(super) fn read(
         shell::follow(&mut machines, "", text, &Origin::new(file, 1));
         let is_colocated = !machines.running(Kind::Ensemble).is_empty();
         for (kind, sources) in [(Kind::Broker, &mut brokers), (Kind::Ensemble, &mut ensemble)] {
-            let of = |stored: &Stored| Source {
-                machine: Some(stored.host.clone()).filter(|host| !host.is_empty() && !host.contains('$')),
-                is_colocated,
-                ..source(&stored.text, &mut found)
+            let of = |stored: &Stored| {
+                let mut source = source(&stored.text, &mut found);
+                if kind == Kind::Broker {
+                    source.timers = systemd::timers(&machines.units(&stored.host), &source, &stored.path, &mut found);
+                }
+                Source {
+                    machine: Some(stored.host.clone()).filter(|host| !host.is_empty() && !host.contains('$')),
+                    is_colocated,
+                    ..source
+                }
             };
             sources.extend(machines.running(kind).iter().map(of));
         }

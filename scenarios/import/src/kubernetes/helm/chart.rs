@@ -16,8 +16,9 @@ pub(super) const KRAFT_ONLY: u32 = 32;
 const RELEASES: [(u32, &str); 7] =
     [(21, "3.4"), (23, "3.5"), (26, "3.6"), (28, "3.7"), (30, "3.8"), (31, "3.9"), (KRAFT_ONLY, "4.0")];
 
-/// Returns the chart's major version, if the chart next to the values in `file` is Bitnami's or depends on it.
-pub(super) fn major(file: &str, read_file: Beside<'_>, findings: &mut Findings) -> Option<u32> {
+/// Returns the chart's major version and its version as written, if the chart next to the values in `file` is Bitnami's
+/// or depends on it.
+pub(super) fn version(file: &str, read_file: Beside<'_>, findings: &mut Findings) -> Option<(u32, String)> {
     ["Chart.lock", "Chart.yaml", "requirements.yaml"].into_iter().find_map(|name| {
         let text = read_file(name).filter(|text| text.contains("bitnami"))?;
         let documents = node::documents(&text).ok()?;
@@ -31,7 +32,7 @@ pub(super) fn major(file: &str, read_file: Beside<'_>, findings: &mut Findings) 
         let major = version.scalar()?.trim_start_matches(['~', '^', '=', 'v', ' ']).split('.').next()?.parse().ok()?;
         let place = Place { file: &sibling_path(file, name), line: version.at.line };
         findings.assume(place, format!("the values and defaults are those of version {major} of Bitnami's chart"));
-        Some(major)
+        Some((major, version.scalar()?.to_owned()))
     })
 }
 

@@ -9,6 +9,7 @@ mod chart;
 pub(crate) mod release;
 pub(crate) mod values;
 
+use faultline_scenario::supervisor::Timers;
 use faultline_scenario::yaml::node::Node;
 
 use self::chart::{KRAFT_BY_DEFAULT, KRAFT_ONLY, SECTIONS};
@@ -17,11 +18,13 @@ use super::scheduling::{self, Constraints, Set, Site, ZONE_LABEL};
 use crate::assemble::managed::{self, Member, Server};
 use crate::assemble::separate::Group;
 use crate::container::images::Image;
-use crate::input::describe::Document;
+use crate::input::describe::{Document, Lines};
 use crate::properties::Property;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
-use crate::{Beside, Findings, Place};
+use crate::supervisor::charts::{self, Bitnami};
+use crate::supervisor::kubelet::Section;
+use crate::{Beside, Findings, Place, supervisor};
 
 /// Values of Bitnami's chart, each with the broker property that it sets.
 const OPTIONS: &[(&str, &str)] = &[
@@ -133,11 +136,19 @@ struct Pods<'a> {
     is_voter: bool,
 }
 
-/// Returns the cluster that a chart starts, and reports the values that are not imported.
-pub(crate) fn read(Document { file, node }: &Document<'_>, read_file: Beside<'_>, findings: &mut Findings) -> Group {
+/// Returns the cluster that a chart starts, and reports the values that are not imported. `installed` is the chart's
+/// version in a resource of Flux or Argo CD.
+pub(crate) fn read(
+    Document { file, node }: &Document<'_>,
+    lines: &Lines,
+    installed: Option<&str>,
+    read_file: Beside<'_>,
+    findings: &mut Findings,
+) -> Group {
     let Some((chart, values)) = values(node) else { return Group::default() };
     let fields = &Fields::of_values();
-    let major = if chart == Chart::Bitnami { chart::major(file, read_file, findings) } else { None };
+    let version = if chart == Chart::Bitnami { chart::version(file, read_file, findings) } else { None };
+    let (major, version) = version.unzip();
     let release = image(values, fields).kafka().or_else(|| chart::release(major?));
     let name = fields.text(values, &["fullnameOverride"]).or(fields.text(node, &["fullnameOverride"]));
     let name = name.unwrap_or(if chart == Chart::Confluent { "cp-kafka" } else { "kafka" });
@@ -150,7 +161,7 @@ pub(crate) fn read(Document { file, node }: &Document<'_>, read_file: Beside<'_>
         ..reader.unsectioned()
     };
     let zookeeper = node.get("cp-zookeeper").or(values.get("cp-zookeeper")).or(values.get("zookeeper"));
-    let group = match chart {
+    let mut group = match chart {
         Chart::Bitnami if reader.is_kraft() => reader.kraft(findings),
         Chart::Bitnami if reader.has_sections() => {
             reader.with_zookeeper(reader.brokers(findings), zookeeper, 1, findings)
@@ -159,6 +170,21 @@ pub(crate) fn read(Document { file, node }: &Document<'_>, read_file: Beside<'_>
         Chart::Confluent => reader.with_zookeeper(all("brokers", 3, findings), zookeeper, 3, findings),
         Chart::Incubator => reader.with_zookeeper(all("replicas", 3, findings), zookeeper, 3, findings),
     };
+
+    let root = Section::new(file, root_key(node, values).unwrap_or_default(), values, fields).merged_from(lines);
+    for pods in group.brokers.chunk_by_mut(|one, other| is_controller(one) == is_controller(other)) {
+        let timers = match chart {
+            Chart::Bitnami => reader.bitnami_timers(&root, installed.or(version.as_deref()), &pods[0], findings),
+            Chart::Confluent => charts::confluent(&root),
+            Chart::Incubator => charts::incubator(&root),
+        };
+        if pods.len() > 1 {
+            supervisor::check_roll(&timers, reader.place, findings);
+        }
+        for pod in pods {
+            pod.timers = Some(timers.clone());
+        }
+    }
 
     if let Some(major) = major.filter(|major| *major >= SECTIONS) {
         let removed = OPTIONS.iter().map(|(name, _)| *name).chain(["replicaCount", "minBrokerId"]);
@@ -186,7 +212,29 @@ pub(crate) fn read(Document { file, node }: &Document<'_>, read_file: Beside<'_>
     group
 }
 
+fn is_controller(node: &Source) -> bool {
+    node.value("process.roles").is_some_and(|roles| roles.contains("controller"))
+}
+
+/// Returns the key of the chart's values within those of a parent chart.
+fn root_key(document: &Node, values: &Node) -> Option<&'static str> {
+    ["cp-kafka", "kafka"].into_iter().find(|key| document.get(key).is_some_and(|nested| std::ptr::eq(nested, values)))
+}
+
 impl<'a> Reader<'a> {
+    /// Reads the timers of the StatefulSet that runs `pod`.
+    fn bitnami_timers(
+        &self,
+        values: &Section<'_>,
+        version: Option<&str>,
+        pod: &Source,
+        findings: &mut Findings,
+    ) -> Timers {
+        let name = if is_controller(pod) { "controller" } else { "broker" };
+        let section = if self.has_sections() { Some(name) } else { None };
+        Bitnami { place: self.place, values, version, release: self.release.as_ref(), section }.read(findings)
+    }
+
     /// Whether the nodes of Bitnami's chart run without ZooKeeper.
     fn is_kraft(&self) -> bool {
         if self.major.is_some_and(|major| major >= KRAFT_ONLY) {
@@ -472,15 +520,13 @@ pub struct ChartKeys {
 /// Returns the values that set `property`, or `None` if the document is not for a Kafka chart.
 pub fn chart_keys(file: &str, document: &Node, property: &str, read_file: Beside<'_>) -> Option<ChartKeys> {
     let (chart, values) = values(document)?;
-    let root = ["cp-kafka", "kafka"]
-        .into_iter()
-        .find(|key| document.get(key).is_some_and(|nested| std::ptr::eq(nested, values)));
+    let root = root_key(document, values);
     if chart != Chart::Bitnami {
         return Some(ChartKeys { root, named: None, extra: "configurationOverrides" });
     }
 
     let fields = &Fields::of_values();
-    let major = chart::major(file, read_file, &mut Findings::default());
+    let major = chart::version(file, read_file, &mut Findings::default()).map(|(major, _)| major);
     let release = image(values, fields).kafka();
     let has_zookeeper = release.as_ref().is_some_and(|named| named.release.with_zookeeper().is_some());
     let reader = Reader { place: Place { file, line: 1 }, values, fields, name: "", major, release };

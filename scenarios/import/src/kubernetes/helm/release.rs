@@ -6,6 +6,7 @@ use faultline_scenario::yaml::node::{self, Node};
 use crate::remarks::findings::Hidden;
 use crate::{Findings, Place};
 
+const KINDS: [&str; 2] = ["HelmRelease", "Application"];
 /// Fields that supply further values.
 const OTHER_SOURCES: [&str; 4] = ["valuesFrom", "valueFiles", "parameters", "postRenderers"];
 
@@ -28,9 +29,20 @@ pub(crate) fn is_its(document: &Node) -> bool {
     section(document).is_some()
 }
 
+/// Returns the version of the Kafka chart that a resource in the text installs.
+pub(crate) fn version(text: &str) -> Option<String> {
+    if !KINDS.iter().any(|kind| text.contains(kind)) {
+        return None;
+    }
+    let documents = node::documents(text).ok()?;
+    let spec = documents.iter().find(|document| is_its(document))?.get("spec")?;
+    let of_flux = spec.get("chart").and_then(|chart| chart.get("spec")?.text("version"));
+    of_flux.or_else(|| spec.get("source")?.text("targetRevision")).map(str::to_owned)
+}
+
 /// Returns the text with only the lines of the values, so that each keeps its number.
 pub(crate) fn values(file: &str, text: &str, findings: &mut Findings) -> Option<String> {
-    if !["HelmRelease", "Application"].iter().any(|kind| text.contains(kind)) {
+    if !KINDS.iter().any(|kind| text.contains(kind)) {
         return None;
     }
 

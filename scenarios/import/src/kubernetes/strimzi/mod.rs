@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use faultline_scenario::NotSimulated;
 use faultline_scenario::census::Platform;
+use faultline_scenario::supervisor::Timers;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::kafka::release::KafkaRelease;
 
@@ -22,7 +23,8 @@ use crate::container::images::Image;
 use crate::input::describe::Document;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
-use crate::{Findings, Place};
+use crate::supervisor::kubelet::Section;
+use crate::{Findings, Place, supervisor};
 
 /// Whether a YAML document is a `Kafka` or an `EventStreams` resource.
 pub(crate) fn is_kafka(document: &Node) -> bool {
@@ -140,11 +142,13 @@ fn resource(
     let mut taken = BTreeSet::new();
     for (pool, sites) in pools.iter().zip(&mut sites) {
         let log_dirs = pool.log_dirs(fields, findings);
+        let timers = timers(document, spec, pool, fields);
         for (id, site) in pool.take_ids(sites.len(), &mut taken).into_iter().zip(sites) {
             let machine = format!("{name}-{}-{id}", pool.name);
             let mut source = managed::node(place, machine, site, release.clone(), options.clone());
             source.platform = Platform::Strimzi;
             source.is_ephemeral = pool.is_ephemeral();
+            source.timers = Some(timers.clone());
             source.migration.metadata_version = metadata_version.map(str::to_owned);
             source.migration.lacks_node_pools = lacks_node_pools;
             for (option, paths) in &log_dirs {
@@ -165,6 +169,19 @@ fn resource(
     let settings = Source::new(file, zookeeper.at.line, options);
     let servers = sites.into_iter().enumerate().map(server).collect();
     Some(managed::with_zookeeper(members, servers, Source { zookeeper: release, ..settings }, [5, 2]))
+}
+
+/// Reads the probes and the grace period of a pool's pods.
+fn timers(Document { file, node }: &Document<'_>, spec: &Node, pool: &Pool<'_>, fields: &Fields) -> Timers {
+    let root = spec_path(node).join(".");
+    let is_pool = |node: &Node| std::ptr::eq(node, pool.spec);
+    let path = match fields.items(spec, &["nodePools"]).iter().position(is_pool) {
+        Some(index) => format!("{root}.nodePools[{index}]"),
+        None if spec.get("kafka").is_some_and(is_pool) => format!("{root}.kafka"),
+        None => "spec".to_owned(),
+    };
+    let kafka = Section::new(file, &root, spec, fields).child("kafka");
+    supervisor::strimzi::read(&kafka, &Section::new(pool.place.file, &path, pool.spec, fields), pool.is_broker)
 }
 
 /// Returns one of the operator's annotations.

@@ -1,0 +1,157 @@
+//! The timers of the known Helm charts, from each chart's `values.yaml` and `statefulset.yaml`.
+
+use faultline_scenario::supervisor::{self, Check, Platform, Probe, ProbeKind, Timers, probe_key};
+use faultline_types::time::Span;
+
+use super::checks::Ports;
+use super::kubelet::{PROBES, Section, probe};
+use crate::properties::release::{Named, is_since};
+use crate::{Findings, Place};
+
+/// First version of Bitnami's chart whose liveness probe runs `pgrep -f kafka` (bitnami/charts#26134). Earlier ones
+/// connect to the same port as the other probes.
+const PGREP: [u32; 3] = [28, 2, 6];
+const GIVE_VERSION: &str = "give the chart's version in a Chart.yaml next to the values";
+
+/// Reads the values of Confluent's `cp-kafka`, whose StatefulSet sets no probes and no grace period.
+pub(crate) fn confluent(values: &Section<'_>) -> Timers {
+    supervisor::defaults(values.platform(Platform::StatefulSet))
+}
+
+/// Reads the values of the last version of `incubator/kafka`, whose liveness probe runs `jps`.
+pub(crate) fn incubator(values: &Section<'_>) -> Timers {
+    let mut timers =
+        Timers { grace: Span::from_secs(60), ..supervisor::defaults(values.platform(Platform::Kubernetes)) };
+    values.read_probe(&mut timers, ProbeKind::Liveness, "livenessProbe", probe(Check::Process, 30, 5));
+    values.read_probe(&mut timers, ProbeKind::Readiness, "readinessProbe", probe(Check::Listener, 30, 5));
+    values.read_grace(&mut timers);
+    timers
+}
+
+/// The facts about an installation of Bitnami's chart that decide what its probes check.
+pub(crate) struct Bitnami<'a> {
+    pub(crate) place: Place<'a>,
+    pub(crate) values: &'a Section<'a>,
+    /// The chart's version or range of versions, if a file states it.
+    pub(crate) version: Option<&'a str>,
+    pub(crate) release: Option<&'a Named>,
+    /// The section of the StatefulSet, `controller` or `broker`; `None` before version 24.
+    pub(crate) section: Option<&'a str>,
+}
+
+impl Bitnami<'_> {
+    /// Reads the timers of the StatefulSet.
+    pub(crate) fn read(&self, findings: &mut Findings) -> Timers {
+        let section = self.section.map_or_else(|| self.values.clone(), |name| self.values.child(name));
+        let mut timers = supervisor::defaults(section.platform(Platform::StatefulSet));
+        section.read_grace(&mut timers);
+        if self.section.is_some() {
+            section.read_min_ready(&mut timers);
+        }
+
+        // The pods of `controller` are probed on the controller's port, even if they are brokers too.
+        let port = if self.section == Some("controller") { Check::ControllerListener } else { Check::Listener };
+        for (kind, field) in PROBES {
+            let (custom, mut default) = match kind {
+                ProbeKind::Liveness => ("customLivenessProbe", probe(port, 10, 5)),
+                ProbeKind::Readiness => ("customReadinessProbe", Probe { failure_threshold: 6, ..probe(port, 5, 5) }),
+                ProbeKind::Startup => ("customStartupProbe", Probe { failure_threshold: 15, ..probe(port, 30, 1) }),
+            };
+            let node = section.get(field);
+            let is_custom =
+                section.get(custom).is_some_and(|node| node.scalar().is_some() || !node.entries().is_empty());
+            let is_enabled = node.and_then(|node| section.fields.flag(node, &["enabled"]));
+            let is_enabled = is_enabled.unwrap_or(kind != ProbeKind::Startup);
+            if let Some(node) = node
+                && (is_custom || !is_enabled)
+            {
+                section.fields.take(node, &[]);
+            }
+
+            if is_custom {
+                section.read_custom_probe(&mut timers, kind, custom, &self.ports());
+                continue;
+            }
+            // The chart's own start-up probe would succeed too early for a liveness probe that demands more.
+            let demands_more = timers.liveness.is_some_and(|it| ![port, Check::Process].contains(&it.check));
+            if !is_enabled && kind == ProbeKind::Startup && demands_more {
+                section.name(&mut timers, probe_key(kind), custom);
+                continue;
+            }
+            if !is_enabled {
+                let key = probe_key(kind);
+                section.name(&mut timers, key, field);
+                timers.keys.insert(format!("{key}.enabled"), section.path(&format!("{field}.enabled")));
+                continue;
+            }
+
+            if kind == ProbeKind::Liveness {
+                match self.runs_pgrep(findings) {
+                    Some(true) => default.check = Check::Process,
+                    Some(false) => {}
+                    None => {
+                        self.report_unknown_liveness(&section, field, findings);
+                        continue;
+                    }
+                }
+            }
+            section.read_probe(&mut timers, kind, field, default);
+        }
+        timers
+    }
+
+    /// Returns whether the liveness probe only looks for the process, or `None` if nothing dates the chart.
+    fn runs_pgrep(&self, findings: &mut Findings) -> Option<bool> {
+        if let Some(version) = self.version.and_then(newest_in_range) {
+            return Some(version >= PGREP);
+        }
+        if self.section.is_none() {
+            return Some(false);
+        }
+
+        // The change came while the chart ran Kafka 3.7, so that series gets the probe that can fail.
+        let is_later = is_since(self.release?.release, "3.8.0");
+        let check = if is_later {
+            "only looks for the process, as since version 28.2.6 of the chart"
+        } else {
+            "connects to a port, as before version 28.2.6 of the chart; later ones only look for the process"
+        };
+        findings.assume(self.place, format!("the liveness probe {check} ({GIVE_VERSION})"));
+        Some(is_later)
+    }
+
+    fn report_unknown_liveness(&self, section: &Section<'_>, field: &str, findings: &mut Findings) {
+        let why = format!("its check changed in version 28.2.6 ({GIVE_VERSION})");
+        match section.get(field) {
+            Some(node) => section.fields.skip(node, why),
+            None => findings.assume(self.place, format!("the chart's liveness probe is left out, since {why}")),
+        }
+    }
+
+    /// Returns the ports that a custom probe may name.
+    fn ports(&self) -> Ports {
+        let listeners: &[_] = match self.section {
+            Some(_) => &[("client", "9092"), ("controller", "9093"), ("interbroker", "9094")],
+            None => &[("kafka-client", "9092")],
+        };
+        let mut ports = Ports::new();
+        for (name, default) in listeners {
+            let check = if *name == "controller" { Check::ControllerListener } else { Check::Listener };
+            let number = self.values.node.and_then(|values| values.get("listeners")?.get(name)?.text("containerPort"));
+            ports.extend([*name, number.unwrap_or(default)].map(|port| (port.to_owned(), check)));
+        }
+        ports
+    }
+}
+
+/// Returns the version that Helm picks for `28.1.0`, `28.x`, `~28.1.0` or `^28.1.0`, with `u32::MAX` for the newest.
+fn newest_in_range(range: &str) -> Option<[u32; 3]> {
+    let fixed = match range.chars().next()? {
+        '^' => 1,
+        '~' => 2,
+        _ => 3,
+    };
+    let parts = range.trim_start_matches(['~', '^', '=', 'v', ' ']).split('.').take(fixed);
+    let mut numbers = parts.map_while(|part| part.parse().ok()).fuse();
+    Some([numbers.next()?, numbers.next().unwrap_or(u32::MAX), numbers.next().unwrap_or(u32::MAX)])
+}

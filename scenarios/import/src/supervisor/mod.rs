@@ -1,0 +1,66 @@
+//! Imports the timers of a node's supervisor: probes, the grace period and the restart back-off.
+//!
+//! [`kubelet`] reads the fields that all Kubernetes formats share, and [`checks`] recognises the condition that a probe
+//! tests. [`workload`], [`strimzi`], [`charts`] and [`systemd`] each add one platform's keys and defaults.
+
+pub(crate) mod charts;
+mod checks;
+pub(crate) mod kubelet;
+pub(crate) mod strimzi;
+pub(crate) mod systemd;
+#[cfg(test)]
+mod tests;
+pub(crate) mod workload;
+
+use faultline_scenario::cluster::Kafka;
+use faultline_scenario::extras;
+use faultline_scenario::supervisor::{Platform, Supervision, Timers};
+use faultline_types::id::BrokerId;
+use faultline_types::time::Span;
+
+use crate::properties::brokers::{BrokerFile, Id};
+use crate::{Findings, Place};
+
+/// The longest timer that a scenario can hold. It also represents an unlimited one.
+const LONGEST: Span = Span::from_secs(24 * 3600);
+
+/// Stores the timers of the brokers and of the dedicated controllers in their cluster.
+pub(crate) fn apply(kafka: &mut Kafka, brokers: &[BrokerFile], controllers: &[BrokerFile]) {
+    // A node cannot opt out of its role's timers, so the role has some only if all of its nodes do.
+    let of_role = |files: &[BrokerFile]| {
+        if files.iter().all(|file| file.source.timers.is_some()) { files.first()?.source.timers.clone() } else { None }
+    };
+    let mut all = Supervision { brokers: of_role(brokers), controllers: of_role(controllers), ..Default::default() };
+
+    let brokers = brokers.iter().map(|file| (file.config.broker_id, file, &all.brokers));
+    let controllers = controllers.iter().filter_map(|file| {
+        let Id::Given(id) = file.id else { return None };
+        let is_simulated = kafka.quorum.as_ref()?.controllers.iter().any(|controller| controller.id.0 == id);
+        if is_simulated { Some((id, file, &all.controllers)) } else { None }
+    });
+    for (id, file, shared) in brokers.chain(controllers) {
+        if let Some(own) = &file.source.timers
+            && Some(own) != shared.as_ref()
+        {
+            all.nodes.insert(BrokerId(id), own.clone());
+        }
+    }
+    extras::set_supervision(kafka, all);
+}
+
+/// Warns about a StatefulSet whose rolling update waits for nothing, since that explains its outages.
+pub(crate) fn check_roll(timers: &Timers, place: Place<'_>, findings: &mut Findings) {
+    let waits = timers.readiness.is_some() || timers.startup.is_some() || timers.min_ready > Span::ZERO;
+    if timers.platform == Platform::StatefulSet && !waits {
+        let text = "the pods have no readiness probe, so a rolling update does not wait for Kafka to start";
+        findings.warn(place, text.to_owned());
+    }
+}
+
+/// Records the user's `name` for the scenario key `key`, and the `FILE:LINE` that sets it, for the text of fixes.
+fn name_key(timers: &mut Timers, key: &str, name: String, place: Option<String>) {
+    timers.keys.insert(key.to_owned(), name);
+    if let Some(place) = place {
+        timers.keys.insert(format!("{key}.at"), place);
+    }
+}

@@ -1,0 +1,187 @@
+use faultline_scenario::supervisor::{self, BackOff, Check, Platform, Probe, Timers};
+use faultline_types::id::BrokerId;
+use faultline_types::time::Span;
+
+use super::checks::{Ports, of_command};
+use super::kubelet::probe;
+use crate::assemble::several::clusters_with_units;
+use crate::tests::detected;
+use crate::{Answers, File, Files, ImportedCluster};
+
+const BROKER: &str = "broker.id=1\nzookeeper.connect=zk1:2181\n";
+const UNIT: &str = "[Service]\nExecStart=/opt/kafka/bin/kafka-server-start.sh \\\n  /etc/kafka/server.properties\n";
+
+fn import(text: &str) -> ImportedCluster {
+    detected(&[("k.yaml", text)], &|_| None).unwrap()
+}
+
+fn timers(imported: &ImportedCluster, node: i32) -> Timers {
+    supervisor::timers(&imported.cluster.kafka, BrokerId(node)).expect("the node has timers").clone()
+}
+
+#[track_caller]
+fn assert_remark(imported: &ImportedCluster, expected: &str) {
+    let remarks = imported.remarks().join("\n");
+    assert!(remarks.contains(expected), "{remarks}");
+}
+
+fn stateful_set(probes: &str) -> ImportedCluster {
+    import(&format!(
+        "apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{name: kafka}}
+spec:
+  replicas: 3
+  minReadySeconds: 20
+  template:
+    spec:
+      terminationGracePeriodSeconds: 300
+      containers:
+      - {{image: apache/kafka:3.9.0, {probes},
+         ports: [{{name: raft, containerPort: 29093}}],
+         env: [{{name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: $V}},
+               {{name: KAFKA_LISTENERS, value: 'PLAINTEXT://:9092,CONTROLLER://:29093'}}]}}
+"
+    ))
+}
+
+fn with_units(units: &[File<'_>]) -> ImportedCluster {
+    let files = Files { brokers: &[("server.properties", BROKER)], ..Files::default() };
+    clusters_with_units(&files, units, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1
+}
+
+#[test]
+fn a_probes_port_decides_what_it_checks() {
+    let probes =
+        "livenessProbe: {tcpSocket: {port: raft}, periodSeconds: 0}, readinessProbe: {tcpSocket: {port: 9092}}";
+    let timers = timers(&stateful_set(probes), 1);
+    assert_eq!(timers.liveness, Some(probe(Check::ControllerListener, 0, 1)));
+    assert_eq!(timers.readiness, Some(probe(Check::Listener, 0, 1)));
+    assert_eq!((timers.grace, timers.min_ready), (Span::from_secs(300), Span::from_secs(20)));
+    assert_eq!(timers.keys["startup_probe"], "spec.template.spec.containers[0].startupProbe");
+    assert_eq!(timers.keys["grace.at"], "k.yaml:9");
+}
+
+#[test]
+fn an_unreadable_probe_is_reported_and_causes_no_failure() {
+    let imported = stateful_set(
+        "startupProbe: {exec: {command: [/up.sh]}}, livenessProbe: {tcpSocket: {port: 9092}}, \
+         readinessProbe: {tcpSocket: {port: 9092}, periodSeconds: $PERIOD}",
+    );
+    let timers = timers(&imported, 1);
+    assert_eq!([timers.startup, timers.liveness, timers.readiness], [None; 3]);
+    assert_eq!(timers.platform, Platform::Kubernetes);
+    assert_remark(&imported, "not imported: k.yaml:11: `startupProbe`: its command is not a known check; the liveness");
+    assert_remark(&imported, "`readinessProbe`: `periodSeconds` is not a whole number");
+}
+
+#[test]
+fn only_simple_commands_are_recognised() {
+    let ports = Ports::from([("9092".to_owned(), Check::Listener)]);
+    for (command, expected) in [
+        ("sh -ec /usr/bin/jps | /bin/grep -q SupportedKafka", Some(Check::Process)),
+        ("/bin/sh -c nc -z -w 2 127.0.0.1 9092 || exit 1", Some(Check::Listener)),
+        ("timeout 1 bash -c 'echo > /dev/tcp/localhost/9092'", Some(Check::Listener)),
+        (
+            "sh -c unset JMX_PORT; bin/kafka-broker-api-versions.sh --bootstrap-server=localhost:9092",
+            Some(Check::Running),
+        ),
+        ("kafka-topics --bootstrap-server kafka:9092 --list", None),
+        ("kafka-topics --bootstrap-server localhost:9092 --describe --under-replicated-partitions", None),
+        ("sh -c nc -z localhost 9092 || true", None),
+        ("sh -c pgrep java && /check.sh", None),
+        ("nc -z localhost 2181", None),
+        ("", None),
+    ] {
+        assert_eq!(of_command(command, &ports), expected, "{command}");
+    }
+}
+
+#[test]
+fn a_strimzi_pools_pod_template_replaces_the_clusters() {
+    let mut text = "apiVersion: kafka.strimzi.io/v1beta2
+kind: Kafka
+spec:
+  kafka:
+    livenessProbe: {failureThreshold: 9}
+    template: {pod: {terminationGracePeriodSeconds: 120}}
+"
+    .to_owned();
+    for (name, spec) in
+        [("a", "[broker]"), ("b", "[broker], template: {pod: {tolerations: []}}"), ("c", "[controller]")]
+    {
+        text += "---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaNodePool\n";
+        text += &format!("metadata: {{name: {name}}}\nspec: {{roles: {spec}}}\n");
+    }
+    let imported = import(&text);
+    let [a, b, c] = [0, 1, 2].map(|node| timers(&imported, node));
+    assert_eq!([a.grace, b.grace, c.grace], [120, 30, 120].map(Span::from_secs));
+    assert_eq!(b.keys["grace"], "spec.template.pod.terminationGracePeriodSeconds");
+    assert_eq!(b.liveness, Some(Probe { failure_threshold: 9, ..probe(Check::Process, 15, 5) }));
+    assert_eq!([a.readiness, c.readiness], [Check::Running, Check::Listener].map(|check| Some(probe(check, 15, 5))));
+}
+
+#[test]
+fn bitnamis_liveness_check_depends_on_the_charts_version() {
+    let values = "kraft: {enabled: true}\nbroker: {replicaCount: 3}\n";
+    let checks = |imported: &ImportedCluster| [0, 100].map(|node| timers(imported, node).liveness.map(|it| it.check));
+    let (ports, process) = ([Some(Check::ControllerListener), Some(Check::Listener)], [Some(Check::Process); 2]);
+    for (version, expected) in [("28.2.5", ports), ("~28.1.0", ports), ("28.2.6", process), ("28.x.x", process)] {
+        let chart = format!("dependencies: [{{name: kafka, version: '{version}', repository: bitnami}}]");
+        let imported = detected(&[("k.yaml", values)], &|path| path.ends_with("Chart.yaml").then(|| chart.clone()));
+        assert_eq!(checks(&imported.unwrap()), expected, "{version}");
+
+        let flux =
+            format!("kind: HelmRelease\nspec:\n  chart: {{spec: {{chart: kafka, version: '{version}'}}}}\n  values:");
+        assert_eq!(checks(&import(&(flux + &format!("\n{values}").replace('\n', "\n    ")))), expected, "{version}");
+    }
+
+    for (tag, expected) in [("3.7.0", ports), ("3.8.0", process), ("latest", [None; 2])] {
+        let imported = import(&format!("{values}image: {{repository: bitnami/kafka, tag: {tag}}}"));
+        assert_eq!(checks(&imported), expected, "{tag}");
+        assert_remark(&imported, "give the chart's version");
+    }
+}
+
+#[test]
+fn a_key_has_the_place_of_the_values_file_that_sets_it() {
+    let base = "kafka:\n  kraft: {enabled: true}\n  controller: {replicaCount: 3}\n";
+    let prod = "kafka:\n  controller:\n    customLivenessProbe: {tcpSocket: {port: client}}\n";
+    let timers = timers(&detected(&[("values.yaml", base), ("prod.yaml", prod)], &|_| None).unwrap(), 0);
+    assert_eq!(timers.liveness, Some(probe(Check::Listener, 0, 1)));
+    assert_eq!(timers.keys["liveness_probe"], "kafka.controller.customLivenessProbe");
+    assert_eq!(timers.keys["liveness_probe.at"], "prod.yaml:3");
+    assert_eq!(timers.keys["startup_probe"], "kafka.controller.customStartupProbe");
+}
+
+#[test]
+fn a_drop_in_overrides_its_unit() {
+    let unit = format!("{UNIT}Restart=always\nRestartSec=5\nTimeoutSec=30\nStartLimitIntervalSec=60\n");
+    let drop_in = "[Unit]\nStartLimitIntervalSec=0\n[Service]\nTimeoutStopSec = 2min 30s\n";
+    let imported = with_units(&[("kafka.service.d/a.conf", drop_in), ("kafka.service", &unit)]);
+    let (timers, delay) = (timers(&imported, 1), Span::from_secs(5));
+    assert_eq!((timers.grace, timers.start_limit), (Span::from_secs(150), None));
+    assert_eq!(timers.back_off, Some(BackOff { initial: delay, max: delay }));
+    assert_eq!(timers.keys["grace.at"], "kafka.service.d/a.conf:4");
+    assert_remark(&imported, "kafka.service:7: `StartLimitIntervalSec` has no effect");
+}
+
+#[test]
+fn an_unreadable_or_ambiguous_unit_is_not_imported() {
+    let (template, other) = (format!("{UNIT}TimeoutStopSec=$STOP"), format!("{UNIT}Restart=always"));
+    for units in [&[("a.service", &*template)][..], &[("a.service", UNIT), ("b.service", &other)]] {
+        let imported = with_units(units);
+        assert_eq!(supervisor::timers(&imported.cluster.kafka, BrokerId(1)), None);
+        assert_remark(&imported, "not imported: a.service");
+    }
+}
+
+#[test]
+fn a_unit_that_a_script_writes_is_read() {
+    let script = format!(
+        "#!/bin/sh\ncat > /etc/kafka/server.properties <<EOF\n{BROKER}EOF\n\
+         cat > /etc/systemd/system/kafka.service <<'EOF'\n{UNIT}TimeoutStopSec=7\nEOF\n"
+    );
+    let timers = timers(&detected(&[("install.sh", &script)], &|_| None).unwrap(), 1);
+    assert_eq!((timers.platform, timers.grace, timers.back_off), (Platform::Systemd, Span::from_secs(7), None));
+}
