@@ -15,7 +15,11 @@ pub const FLAG: &str = "--kafka-jars";
 pub const COMMANDS: [&str; 6] = ["run", "fuzz", "replay", "shrink", "explain", "report"];
 
 /// Parts of the messages of the exceptions that Kafka 4.4.0 is known to throw, each with its condition.
-const KNOWN_EXCEPTIONS: [(&str, &str); 2] = [
+const KNOWN_EXCEPTIONS: [(&str, &str); 3] = [
+    (
+        "Unexpected acknowledgement from non-voter",
+        "a voter is removed before it has answered a leader's BeginQuorumEpoch",
+    ),
     (
         "inconsistent with current leader OptionalInt.empty and epoch 0",
         "a former leader restarts with an empty disk, and another controller still names it as the leader",

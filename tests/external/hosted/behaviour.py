@@ -102,6 +102,11 @@ class Behaviour(unittest.TestCase):
         printed = self.call(1, command("run", "controllers-without-volumes", "--seed=1", "--rate=4"))
         self.assertRegex(printed, "(?s)KAFKA-EXCEPTION.*known to throw this if a former leader")
 
+    def test_kafka_and_the_model_refuse_a_segment_below_one_mebibyte(self) -> None:
+        schedule = "steps: [{at: 1s, step: set-config, topic: orders, options: {segment.bytes: 1000}}]"
+        for is_hosted in (True, False):
+            self.assertIn("INVALID_CONFIG", str(self.observe(schedule, is_hosted)))
+
     def test_a_linkage_error_that_kafka_catches_gives_no_verdict(self) -> None:
         code = "if ($1 != null) throw new NoSuchMethodError();"
         patched = patch(self.directory, "kafka.cluster.Partition", "appendRecordsToLeader", code)

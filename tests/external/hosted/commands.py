@@ -18,6 +18,7 @@ name: small
 base: three-zones
 workload: {topics: 1, partitions: 3, replication_factor: 1, records_per_second: 3}
 phases: {warm_up: 10s, faults: 12s, quiet_hold: 2s}
+expect:
 """
 RUN = ("run", "small.yaml", "--seed", "0", "--fault", "pause broker1 at 1s for 6s")
 GATE = ("--max-outage", "3s")

@@ -523,5 +523,9 @@ fn to_partitions(jobs: &Jobs) -> Arc<[TopicPartition]> {
 }
 
 fn to_jobs(partitions: &[TopicPartition]) -> Jobs {
-    partitions.iter().filter(|partition| partition.topic == TASKS).map(|partition| Job::decode(partition.partition)).collect()
+    partitions
+        .iter()
+        .filter(|partition| partition.topic == TASKS)
+        .map(|partition| Job::decode(partition.partition))
+        .collect()
 }

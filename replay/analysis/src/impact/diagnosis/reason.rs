@@ -242,6 +242,8 @@ pub(in crate::impact) enum Reason {
     TooLarge {
         producer: ProcessId,
     },
+    /// The producer's batches do not fit into a segment.
+    ExceedsSegment(ProcessId),
     /// A replica cannot join the ISR. If `absence` is `None`, it is running but cut off from the leader or the quorum.
     ReplicaAway {
         partition: TopicPartition,

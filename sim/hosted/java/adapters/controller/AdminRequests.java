@@ -5,12 +5,14 @@ import faultline.adapter.Json;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.ResultOrError;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** The requests that operators send to the controller. */
 final class AdminRequests {
@@ -109,8 +112,26 @@ final class AdminRequests {
           change.getKey(), new SimpleEntry<>(value == null ? OpType.DELETE : OpType.SET, value));
     }
     ConfigResource resource = Names.resource(request.get("resource"));
+    if (resource.type() == ConfigResource.Type.TOPIC && !areValid(changes)) {
+      return CompletableFuture.completedFuture(Errors.INVALID_CONFIG.name());
+    }
     return Release.alterConfigs(controller, resource, changes)
         .thenApply(results -> results.get(resource).error().name());
+  }
+
+  /**
+   * Checks only the changed values, since a scenario's topic may start with very small segments.
+   */
+  private static boolean areValid(Map<String, Map.Entry<OpType, String>> changes) {
+    Map<String, String> values = new TreeMap<>();
+    changes.forEach((name, change) -> values.put(name, change.getValue()));
+    values.values().removeIf(Objects::isNull);
+    try {
+      LogConfig.configDefCopy().parse(values);
+      return true;
+    } catch (ConfigException e) {
+      return false;
+    }
   }
 
   CompletableFuture<?> electLeaders(JsonNode request) {

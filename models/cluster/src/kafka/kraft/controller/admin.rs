@@ -135,7 +135,11 @@ impl QuorumController {
         let is_invalid = |(name, value): (&String, &Option<String>)| {
             value.as_ref().is_some_and(|value| resource.check(name, value).is_err())
         };
-        if changes.iter().any(is_invalid) {
+        // Since 4.1, `LogConfig` demands 1 MiB. A scenario may still start with less, to roll under a light load.
+        let version = self.rules.supported_version;
+        let segment = changes.get("segment.bytes").and_then(|value| value.as_ref()?.parse::<u64>().ok());
+        let is_too_small = (version.major, version.minor) >= (4, 1) && segment.is_some_and(|bytes| bytes < 1 << 20);
+        if is_too_small || changes.iter().any(is_invalid) {
             return Err(ErrorCode::InvalidConfig);
         }
         self.store_configs(resource, changes)

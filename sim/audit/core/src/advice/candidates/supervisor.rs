@@ -124,11 +124,14 @@ impl<'a> Node<'a> {
 
     fn setting(&self, key: &str, number: &str, unit: &str, risk: &str) -> Setting {
         let Scenario { cluster, cluster_name, .. } = self.scenario;
+        let place = self.timers.keys.get(&format!("{}.at", key.split_once('.').map_or(key, |(outer, _)| outer)));
         let (own, mut key) = (own_key(&cluster.kafka, self.id, key), setting_key(&cluster.kafka, self.id, key));
         // Kubernetes and systemd take seconds without a unit.
         let mut phrase = format!("{own}={number}{}", if own == key { unit } else { "" });
-        if let Some(file) = self.timers.keys.get("file").filter(|_| own != key) {
-            phrase += &format!(" in {file}");
+        if let Some(place) = place.or(self.timers.keys.get("file"))
+            && own != key
+        {
+            phrase += &format!(" in {place}");
         }
         if !cluster_name.is_empty() {
             key = format!("{cluster_name}.{key}");
