@@ -44,6 +44,7 @@ pub(super) const fn is_definite_rejection(error: ErrorCode) -> bool {
         error,
         ErrorCode::NotEnoughReplicas
             | ErrorCode::MessageTooLarge
+            | ErrorCode::RecordListTooLarge
             | ErrorCode::InvalidTimestamp
             | ErrorCode::InvalidRecord
             | ErrorCode::InvalidRequest

@@ -90,7 +90,7 @@ impl CatchUp {
         let copy = self.slowest();
         let (broker, length) = (state.name(copy.follower), about(self.until - self.began));
         let what = match self.partitions.len() {
-            1 => state.topics.partition(copy.partition).to_string(),
+            1 => state.topics.partition(copy.partition),
             count => many(count as u64, "partition"),
         };
         let (bytes, left) = (size(self.bytes), size(self.left));
