@@ -84,7 +84,8 @@ class Behaviour(unittest.TestCase):
         self.assertAlmostEqual(kafka, model, delta=1)
 
     def test_a_throttle_slows_a_reassignment_as_in_the_model(self) -> None:
-        schedule = """steps: [{at: 1s, step: reassign, topic: orders, partitions: 0, replicas: [1, 3], throttle: 14kB/s},
+        schedule = """steps: [
+            {at: 1s, step: reassign, topic: orders, partitions: 0, replicas: [1, 3], throttle: 14kB/s},
             {step: verify-reassignment}, {step: replace-broker, broker: 3}]"""
         runs = [self.observe(schedule, is_hosted) for is_hosted in (True, False)]
         kafka, model = (min(one["at"] for one in seen if one["kind"] == "log_deleted") for seen in runs)
