@@ -15,6 +15,7 @@ pub mod id;
 pub mod journal;
 pub mod kafka;
 pub mod observation;
+pub mod opaque;
 pub mod options;
 pub mod packed;
 pub mod packed_log;

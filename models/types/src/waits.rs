@@ -39,10 +39,11 @@ pub trait Facts {
     fn cpu(&self, process: ProcessId) -> Option<Delay>;
     /// Returns the time until a process's disk requests complete; `None` if it has none.
     fn disk(&self, process: ProcessId) -> Option<Delay>;
-    /// Returns the replicas that are catching up, in the clusters whose logs have stated sizes.
+    /// Returns the replicas that are catching up, in the clusters whose logs have stated sizes. They are a
+    /// `Vec<CopyProgress>`, which is internal.
     #[doc(hidden)]
-    fn copies(&self) -> &[crate::kafka::log_size::CopyProgress] {
-        &[]
+    fn copies(&self) -> &dyn std::any::Any {
+        &()
     }
 }
 

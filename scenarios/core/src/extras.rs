@@ -21,6 +21,7 @@ use std::sync::Arc;
 
 use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::kafka::start::StartState;
+use faultline_types::opaque;
 use faultline_types::supervisor::Supervision;
 use faultline_types::time::Span;
 
@@ -69,27 +70,27 @@ pub(crate) fn set_recovery_rate(kafka: &mut Kafka, rate: Option<u64>) {
 
 /// Returns the parts of a cluster that run Kafka's own code, if any do.
 pub fn kafka_code(kafka: &Kafka) -> Option<&KafkaCode> {
-    kafka.brokers.iter().find_map(|broker| broker.config.code.0.as_deref())
+    kafka.brokers.iter().find_map(|broker| opaque::code(&broker.config.code))
 }
 
 /// Chooses Kafka's own code for parts of a cluster, or with `None` the models.
 pub fn set_kafka_code(kafka: &mut Kafka, code: Option<KafkaCode>) {
     let code = code.map(Arc::new);
     for broker in &mut kafka.brokers {
-        broker.config.code.0.clone_from(&code);
+        broker.config.code = opaque::store_code(code.clone());
     }
 }
 
 /// Returns the timers of a cluster's supervisors, if the scenario states any.
 pub fn supervision(kafka: &Kafka) -> Option<&Supervision> {
-    kafka.brokers.iter().find_map(|broker| broker.config.supervision.0.as_deref())
+    kafka.brokers.iter().find_map(|broker| opaque::supervision(&broker.config.supervision))
 }
 
 /// Replaces the timers of a cluster's supervisors. The default value removes them.
 pub fn set_supervision(kafka: &mut Kafka, supervision: Supervision) {
     let stored = (supervision != Supervision::default()).then(|| Arc::new(supervision));
     for broker in &mut kafka.brokers {
-        broker.config.supervision.0.clone_from(&stored);
+        broker.config.supervision = opaque::store_supervision(stored.clone());
     }
 }
 

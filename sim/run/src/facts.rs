@@ -14,7 +14,7 @@ use crate::inject::Injector;
 pub(crate) struct RunFacts<'a> {
     pub(crate) sim: &'a Simulation<Node>,
     pub(crate) injector: &'a Injector,
-    pub(crate) copies: &'a [CopyProgress],
+    pub(crate) copies: &'a Vec<CopyProgress>,
 }
 
 impl Facts for RunFacts<'_> {
@@ -72,7 +72,7 @@ impl Facts for RunFacts<'_> {
         Some(Delay { length: engine::cpu(self.sim, process), by: Some(fault) })
     }
 
-    fn copies(&self) -> &[CopyProgress] {
+    fn copies(&self) -> &dyn std::any::Any {
         self.copies
     }
 

@@ -209,10 +209,10 @@ options! {
         strict_isr: bool;
         /// The parts of the whole cluster that run Kafka's own code.
         #[doc(hidden)]
-        code: crate::fingerprint::Unhashed<Option<std::sync::Arc<super::hosted::KafkaCode>>>;
+        code: crate::opaque::StoredCode;
         /// The timers of the supervisors of the whole cluster, which no model reads.
         #[doc(hidden)]
-        supervision: crate::fingerprint::Unhashed<Option<std::sync::Arc<crate::supervisor::Supervision>>>;
+        supervision: crate::opaque::StoredSupervision;
         /// The scenario's key `start.recovery_rate`.
         #[doc(hidden)]
         recovery_rate: crate::fingerprint::Unhashed<Option<u64>>;

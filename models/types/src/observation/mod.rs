@@ -1048,7 +1048,7 @@ observations! {
         /// An action of the kubelet or of systemd on this broker or controller.
         Supervisor {
             /// The action.
-            event: Box<crate::supervisor::SupervisorEvent>,
+            event: crate::opaque::StoredEvent,
         } = 247,
     }
 

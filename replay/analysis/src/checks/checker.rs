@@ -28,6 +28,7 @@ use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::observation::{Observation, Observed};
+use faultline_types::opaque;
 use faultline_types::supervisor::SupervisorEvent;
 use faultline_types::time::{Instant, Span};
 
@@ -333,7 +334,8 @@ impl RunChecker {
             }
         }
         self.checker.observe(seen);
-        if matches!(&seen.what, Observation::Supervisor { event } if **event == SupervisorEvent::Abandoned) {
+        if matches!(&seen.what, Observation::Supervisor { event } if opaque::event(event) == SupervisorEvent::Abandoned)
+        {
             // The settings are to blame and not Kafka, so the invariants concern the other nodes.
             self.has_abandoned_node |= !self.is_lost(seen.process);
             mark_stopped(self, seen.at, vec![seen.process]);

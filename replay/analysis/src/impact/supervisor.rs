@@ -7,6 +7,7 @@ use faultline_scenario::supervisor::{CRASH_LOOP_STARTS, own_key, probe_key, time
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, FaultId, ProcessId};
 use faultline_types::observation::{DownCause, Observation, Observed};
+use faultline_types::opaque;
 use faultline_types::supervisor::{ProbeKind, Stage, StartCost, SupervisorEvent};
 use faultline_types::time::Span;
 
@@ -87,7 +88,7 @@ impl Troubles {
     /// Handles an observation that `state` already reflects.
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
         match &seen.what {
-            Observation::Supervisor { event } => self.on_event(**event, seen, state),
+            Observation::Supervisor { event } => self.on_event(opaque::event(event), seen, state),
             Observation::Down { cause, .. } if supervised_node(seen.process, state).is_some() => {
                 let episode = self.open.entry(seen.process).or_default();
                 episode.origin = state.faults.stopper(seen.process).or(episode.origin);

@@ -7,6 +7,7 @@ use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
 use faultline_types::observation::{DownCause, Observation, RemovalReason};
+use faultline_types::opaque;
 use faultline_types::process::DiskError;
 
 use super::event::{Event, GroupChange, Missing, OperationEffect, PartitionChange, ProcessChange};
@@ -321,7 +322,7 @@ fn process(who: &str, what: &Observation) -> Option<(&'static str, String)> {
     Some(match what {
         Observation::FaultBegin { fault, text, .. } => ("fault", format!("{fault} begins: {text}")),
         Observation::Guest { report } => super::guests::line(who, report),
-        Observation::Supervisor { event } => ("process", super::supervisor::line(who, **event)),
+        Observation::Supervisor { event } => ("process", super::supervisor::line(who, opaque::event(event))),
         Observation::Pause => ("process", format!("{who} is paused")),
         Observation::Resume => ("process", format!("{who} resumes")),
         Observation::Down { lossy, cause: DownCause::Exited(reason) } => {

@@ -50,7 +50,7 @@ fn parts_and_hashes_survive_settings_and_shrinking() {
         for changed in changed {
             assert_eq!(check_own(&changed), Ok(()));
             for broker in &changed.cluster.kafka.brokers {
-                let code = broker.config.code.0.as_deref().unwrap();
+                let code = faultline_types::opaque::code(&broker.config.code).unwrap();
                 assert_eq!((parts_word(code), &code.jars), (parts, &jars()));
             }
         }

@@ -112,7 +112,7 @@ impl Sizes {
     }
 
     /// Returns the replicas that were catching up at the last tick.
-    pub(crate) fn copies(&self) -> &[CopyProgress] {
+    pub(crate) fn copies(&self) -> &Vec<CopyProgress> {
         &self.copies
     }
 

@@ -8,6 +8,7 @@ use faultline_engine::kernel::{Simulation, supervised};
 use faultline_scenario::supervisor::{CRASH_LOOP_STARTS, probe_of};
 use faultline_types::id::ProcessId;
 use faultline_types::observation::Observation;
+use faultline_types::opaque;
 use faultline_types::supervisor::{Check, ProbeKind, Stage, StartCost, SupervisorEvent, Timers};
 use faultline_types::time::{Instant, Span};
 
@@ -259,7 +260,7 @@ impl Unit {
         }
         for &process in &self.processes {
             sim.hold_down(process);
-            sim.observe(process, Observation::Supervisor { event: Box::new(SupervisorEvent::Abandoned) });
+            sim.observe(process, Observation::Supervisor { event: opaque::store_event(SupervisorEvent::Abandoned) });
             sim.kill(process);
         }
     }
@@ -279,6 +280,6 @@ impl Unit {
     }
 
     fn report(&self, event: SupervisorEvent, sim: &mut Simulation<Node>) {
-        sim.observe(self.main(), Observation::Supervisor { event: Box::new(event) });
+        sim.observe(self.main(), Observation::Supervisor { event: opaque::store_event(event) });
     }
 }

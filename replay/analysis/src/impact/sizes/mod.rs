@@ -131,7 +131,8 @@ impl SizeLog {
         }
 
         log.catch_ups.iter_mut().for_each(|catch_up| catch_up.latest = None);
-        for copies in facts.copies().chunk_by(|a, b| a.follower == b.follower) {
+        let all = facts.copies().downcast_ref::<Vec<CopyProgress>>().map_or(&[][..], Vec::as_slice);
+        for copies in all.chunk_by(|a, b| a.follower == b.follower) {
             if state.deployment.process(copies[0].follower).is_some_and(|it| it.cluster == state.scenario.cluster_id) {
                 log.add(copies, now);
             }

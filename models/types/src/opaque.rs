@@ -1,0 +1,55 @@
+//! Wrappers with which a released type holds internal data. They have no public field or method, so the types inside
+//! stay out of the public interface.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::fingerprint::Unhashed;
+use crate::kafka::hosted::KafkaCode;
+use crate::supervisor::{Supervision, SupervisorEvent};
+
+/// A [`KafkaCode`], if there is one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct StoredCode(Unhashed<Option<Arc<KafkaCode>>>);
+
+/// Wraps a choice of Kafka's code.
+pub fn store_code(code: Option<Arc<KafkaCode>>) -> StoredCode {
+    StoredCode(Unhashed(code))
+}
+
+/// Returns the wrapped choice.
+pub fn code(stored: &StoredCode) -> Option<&KafkaCode> {
+    stored.0.0.as_deref()
+}
+
+/// A [`Supervision`], if there is one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct StoredSupervision(Unhashed<Option<Arc<Supervision>>>);
+
+/// Wraps the supervisors' timers.
+pub fn store_supervision(supervision: Option<Arc<Supervision>>) -> StoredSupervision {
+    StoredSupervision(Unhashed(supervision))
+}
+
+/// Returns the wrapped timers.
+pub fn supervision(stored: &StoredSupervision) -> Option<&Supervision> {
+    stored.0.0.as_deref()
+}
+
+/// A [`SupervisorEvent`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct StoredEvent(Box<SupervisorEvent>);
+
+/// Wraps a supervisor's event.
+pub fn store_event(event: SupervisorEvent) -> StoredEvent {
+    StoredEvent(Box::new(event))
+}
+
+/// Returns the wrapped event.
+pub fn event(stored: &StoredEvent) -> SupervisorEvent {
+    *stored.0
+}
