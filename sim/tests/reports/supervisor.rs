@@ -102,3 +102,10 @@ fn timers_survive_printing_and_other_settings() {
         assert!(scenario.with_setting(&format!("supervisor.{key}"), value).is_err(), "{key}");
     }
 }
+
+#[test]
+fn the_maintenance_check_counts_the_logs_of_a_topic_without_an_assignment() {
+    let sections = "start: {partitions: {orders: {size: 5GB}}}\nsupervisor: {brokers: {liveness_probe: listener}}";
+    let text = report(sections, &["kill broker2 for 20s", "stop broker2 at 60s for 5s"]);
+    assert_contains(&text, &["UNSAFE", "broker 2 enters a crash loop"]);
+}

@@ -30,9 +30,15 @@ pub(super) fn recovery(scenario: &Scenario, census: &Census, id: BrokerId) -> Op
     let mut logs = Vec::new();
     for topic in &census.topics {
         let segment = topic.properties.get("segment.bytes").and_then(|value| value.parse().ok());
+        let segment = u64::from(segment.unwrap_or(config.log_segment_bytes));
+        if topic.placement.is_empty() {
+            // Without an assignment, any partition may have a replica on this broker.
+            let stated = start::of(scenario).and_then(|state| state.partitions.get(&topic.name));
+            logs.extend(stated.into_iter().flat_map(BTreeMap::values).map(|it| unflushed(it.size, segment)));
+        }
         for partition in topic.placement.iter().filter(|partition| partition.replicas.contains(&id)) {
             let size = partition.size.saturating_sub(partition.lag_of(id).unwrap_or(0));
-            logs.push(unflushed(size, segment.unwrap_or(config.log_segment_bytes).into()));
+            logs.push(unflushed(size, segment));
         }
     }
 
