@@ -398,7 +398,9 @@ impl Permit {
             Self::DuplicateBrokerId => {
                 "two processes run with the same broker id, and the broker's address leads to the new one"
             }
-            Self::Throttled => "a replication throttle is too low for replicas to catch up with the producers (KIP-73)",
+            Self::Throttled => {
+                "replicas have too much data to copy in time, or a replication throttle is too low (KIP-73)"
+            }
             Self::MinIsrAboveReplicas => {
                 "min.insync.replicas exceeds a partition's number of replicas, which blocks acks=all before Kafka 3.7"
             }

@@ -1,12 +1,15 @@
 //! Wrappers with which a released type holds internal data. They have no public field or method, so the types inside
 //! stay out of the public interface.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::fingerprint::Unhashed;
+use crate::id::BrokerId;
 use crate::kafka::hosted::KafkaCode;
+use crate::kafka::log_size::OtherLogs;
 use crate::supervisor::{Supervision, SupervisorEvent};
 
 /// A [`KafkaCode`], if there is one.
@@ -37,6 +40,21 @@ pub fn store_supervision(supervision: Option<Arc<Supervision>>) -> StoredSupervi
 /// Returns the wrapped timers.
 pub fn supervision(stored: &StoredSupervision) -> Option<&Supervision> {
     stored.0.0.as_deref()
+}
+
+/// The [`OtherLogs`] of each broker that has any.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct StoredLogs(Unhashed<Option<Arc<BTreeMap<BrokerId, OtherLogs>>>>);
+
+/// Wraps the brokers' other logs.
+pub fn store_logs(logs: BTreeMap<BrokerId, OtherLogs>) -> StoredLogs {
+    StoredLogs(Unhashed(if logs.is_empty() { None } else { Some(Arc::new(logs)) }))
+}
+
+/// Returns a broker's other logs.
+pub fn logs(stored: &StoredLogs, broker: BrokerId) -> Option<OtherLogs> {
+    stored.0.0.as_ref()?.get(&broker).copied()
 }
 
 /// A [`SupervisorEvent`].

@@ -40,6 +40,10 @@ pub struct Timers {
     pub start_limit: Option<StartLimit>,
     /// Time for which a node must be ready before a rolling restart continues (`minReadySeconds`).
     pub min_ready: Span,
+    /// Whether a StatefulSet has `podManagementPolicy: Parallel`, with which a roll ignores the pods that it has yet to
+    /// restart.
+    #[serde(default)]
+    pub is_parallel: bool,
     /// The names of these settings in the user's own file, by scenario key, such as `liveness_probe` or `grace`.
     pub keys: BTreeMap<String, String>,
 }

@@ -8,6 +8,7 @@
 //! | A cluster's starting state | A hidden field of its first broker's configuration | [`start_state`] |
 //! | `strict_isr` | A hidden field of each broker's configuration | [`strict_isr`] |
 //! | `start.recovery_rate` | A hidden field of each broker's configuration | [`recovery_rate`] |
+//! | `start.other_logs` | A hidden field of each broker's configuration | [`other_logs`] |
 //! | The parts that run Kafka's own code | A hidden field of each broker's configuration | [`kafka_code`] |
 //! | The supervisor's timers | A hidden field of each broker's configuration | [`supervision`] |
 //! | Bounds on a verdict's figures | Checks of guests' metrics, in a form that no file can state | [`FigureBound::load`], [`FigureBound::store`] |
@@ -17,9 +18,12 @@
 //! For new data, follow `strict_isr`: add a hidden field to `BrokerConfig`, which may grow, with a default that gives
 //! the former behaviour. Then add its accessors and a row here.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::id::BrokerId;
 use faultline_types::kafka::hosted::KafkaCode;
+use faultline_types::kafka::log_size::OtherLogs;
 use faultline_types::kafka::start::StartState;
 use faultline_types::opaque;
 use faultline_types::supervisor::Supervision;
@@ -65,6 +69,20 @@ pub fn recovery_rate(kafka: &Kafka) -> Option<u64> {
 pub(crate) fn set_recovery_rate(kafka: &mut Kafka, rate: Option<u64>) {
     for broker in &mut kafka.brokers {
         broker.config.recovery_rate.0 = rate;
+    }
+}
+
+/// Returns the value of a cluster's key `start.other_logs`.
+pub fn other_logs(kafka: &Kafka) -> BTreeMap<BrokerId, OtherLogs> {
+    kafka.brokers.iter().filter_map(|it| Some((it.id, opaque::logs(&it.config.other_logs, it.id)?))).collect()
+}
+
+/// Sets `start.other_logs`.
+pub fn set_other_logs(kafka: &mut Kafka, mut logs: BTreeMap<BrokerId, OtherLogs>) {
+    logs.retain(|_, own| own.count > 0 && own.size > 0);
+    let stored = opaque::store_logs(logs);
+    for broker in &mut kafka.brokers {
+        broker.config.other_logs = stored.clone();
     }
 }
 

@@ -8,6 +8,7 @@ use faultline_record::record::{Checkpoint, Record};
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::nearest::{after_hint, hint};
 use faultline_scenario::schedule::Schedule;
+use faultline_scenario::start::logs;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::observation::Observed;
 
@@ -112,6 +113,7 @@ fn change_cluster(scenario: &mut Scenario, changes: &WorkloadChanges) -> Result<
         0 => Err(format!("--{name} 0: expected at least 1")),
         value => Ok(value),
     };
+    let size = logs::common_size(scenario);
     if let Some(topics) = changes.topics {
         positive("topics", topics.into())?;
         scenario.set_topic_count(topics).map_err(|why| format!("--topics {topics}: {why}"))?;
@@ -124,6 +126,9 @@ fn change_cluster(scenario: &mut Scenario, changes: &WorkloadChanges) -> Result<
     workload.check_size().map_err(|why| format!("--topics, --partitions: {why}"))?;
     if let Some(rate) = changes.rate {
         workload.records_per_second = positive("rate", rate)?;
+    }
+    if let Some(size) = size {
+        logs::set_common_size(scenario, size);
     }
 
     for word in &changes.known_violations {

@@ -47,12 +47,15 @@ impl LeadIn {
     }
 
     fn plan(&mut self, Member { scenario, deployment, .. }: &Member, end: Instant) {
-        let Some(state) = start::of(scenario) else { return };
-        let before = |span: Span| Instant::ZERO + (end - Instant::ZERO).saturating_sub(span);
+        if start::of(scenario).is_none() && !start::has_sizes(scenario) {
+            return;
+        }
         let is_broker =
             |kind: &ProcessKind| matches!(kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. });
         self.brokers.extend(deployment.own().filter(|process| is_broker(&process.kind)).map(|process| process.id));
 
+        let Some(state) = start::of(scenario) else { return };
+        let before = |span: Span| Instant::ZERO + (end - Instant::ZERO).saturating_sub(span);
         let moves = start::moves(scenario);
         if let Some(admin) = deployment.admin().filter(|_| !moves.is_empty()) {
             let request =

@@ -9,7 +9,7 @@ topology: {sites: [a], hosts: {k1: {site: a}, k2: {site: a}, k3: {site: a}, q: {
 cluster:
   kafka: {mode: kraft, version: 3.9.1, options: {min.insync.replicas: 2}, controllers: {9: q}, brokers: {1: k1, 2: k2, 3: k3}}
 workload:
-  topics: [{name: orders, partitions: 12}]
+  topics: [{name: orders, partitions: 30}]
   replication_factor: 3
   records_per_second: 4
   producers: [{host: app}]
@@ -37,7 +37,10 @@ fn a_start_that_outlasts_its_probe_is_a_crash_loop_with_a_fix_in_the_users_keys(
         &["NO RECOVERY", "broker2 was in an endless crash loop", "(b.livenessProbe) ended broker2 30 s after"],
     );
     assert_contains(&text, &["restarted at once", "back-off of 10 s", "back-off of 20 s"]);
-    assert_contains(&text, &["Set b.startupProbe.failureThreshold=20", "crash loops 1 -> 0"]);
+    assert_contains(
+        &text,
+        &["Set b.startupProbe to a copy of b.livenessProbe, with failureThreshold=20", "crash loops 1 -> 0"],
+    );
 }
 
 #[test]
@@ -46,12 +49,12 @@ fn only_an_unclean_stop_makes_large_logs_outlast_the_probe() {
     let killed = report(sections, &["kill broker2 for 20s"]);
     assert_contains(
         &killed,
-        &["while it was recovering its logs", "at most 6.0 GB", "after broker2 was killed", "crash loops 1 -> 0"],
+        &["while it was recovering its logs", "at most 15.0 GB", "after broker2 was killed", "crash loops 1 -> 0"],
     );
-    assert_contains(&report(sections, &["stop broker2 for 20s"]), &["takes none of 12 partitions offline"]);
+    assert_contains(&report(sections, &["stop broker2 for 20s"]), &["takes none of 30 partitions offline"]);
 
     let unknown = report("supervisor: {brokers: {liveness_probe: listener}}", &["kill broker2 for 20s"]);
-    assert_contains(&unknown, &["PASS", "takes over 30 s, such as one that recovers 6.0 GB"]);
+    assert_contains(&unknown, &["PASS", "takes over 30 s, such as one that recovers 15.0 GB"]);
 }
 
 #[test]
@@ -107,5 +110,75 @@ fn timers_survive_printing_and_other_settings() {
 fn the_maintenance_check_counts_the_logs_of_a_topic_without_an_assignment() {
     let sections = "start: {partitions: {orders: {size: 5GB}}}\nsupervisor: {brokers: {liveness_probe: listener}}";
     let text = report(sections, &["kill broker2 for 20s", "stop broker2 at 60s for 5s"]);
-    assert_contains(&text, &["UNSAFE", "broker 2 enters a crash loop"]);
+    assert_contains(&text, &["UNSAFE", "Broker 2 would enter a crash loop"]);
+}
+
+/// Returns the output of a command on the cluster with a liveness probe, next to some files.
+fn probed(arguments: &str, files: &[(&str, &str)]) -> String {
+    let directory = test_dir();
+    write(directory.path(), "case.yaml", format!("{CLUSTER}supervisor: {{brokers: {{liveness_probe: listener}}}}\n"));
+    for (name, text) in files {
+        write(directory.path(), name, text);
+    }
+    all_output(&command(directory.path()).args(arguments.split(',')).output().unwrap())
+}
+
+#[test]
+fn a_campaign_keeps_the_data_and_can_deny_crash_loops() {
+    let text = probed("fuzz,case.yaml,--seeds=0..8,--set=start.size=5GB,--deny=crash-loop", &[]);
+    assert_contains(&text, &["FAIL", "crash-loop"]);
+}
+
+#[test]
+fn the_audit_repairs_a_probe_that_log_recovery_outlasts() {
+    let text = probed("audit,case.yaml,--survive=broker-killed,--set=start.other_logs=20x1GB", &[]);
+    assert_contains(&text, &["GOAL MISSED", "Set supervisor.brokers.startup_probe.failure_threshold=15"]);
+}
+
+#[test]
+fn the_sizes_from_kafka_log_dirs_count_even_for_partitions_that_a_run_leaves_out() {
+    let each = |entry: fn(u32) -> String, separator| Vec::from_iter((0..40).map(entry)).join(separator);
+    let lines = each(|at| format!("\tTopic: t\tPartition: {at}\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3\n"), "");
+    let topics = format!("Topic: t\tPartitionCount: 40\tReplicationFactor: 3\tConfigs: \n{lines}");
+    let replicas = each(|at| format!(r#"{{"partition":"t-{at}","size":1000000000,"offsetLag":0}}"#), ",");
+    let sizes = format!(r#"{{"brokers":[{{"broker":1,"logDirs":[{{"partitions":[{replicas}]}}]}}]}}"#);
+    let run = |sizes: &str| {
+        let arguments = "run,case.yaml,--cluster=t.txt,--cluster=s.txt,--max-partitions=4,--fault=kill broker2";
+        probed(arguments, &[("t.txt", &topics), ("s.txt", &format!("Querying brokers\n{sizes}"))])
+    };
+    assert_contains(&run(&sizes), &["endless crash loop", "40.0 GB"]);
+    assert_contains(&run(&sizes[..200]), &["s.txt:2", "cut off"]);
+}
+
+#[test]
+fn only_an_ordered_statefulset_waits_for_the_pods_that_it_has_yet_to_restart() {
+    for (policy, is_harmed) in [("ordered", false), ("parallel", true)] {
+        let timers =
+            format!("platform: statefulset, readiness_probe: running, min_ready: 5s, pod_management: {policy}");
+        let faults = ["kill broker1 at 1s for 25s", "rolling-restart 3 at 15s"];
+        let text = report(&format!("supervisor: {{brokers: {{{timers}}}}}"), &faults);
+        assert_eq!(text.contains("below min ISR for"), is_harmed, "{text}");
+    }
+}
+
+#[test]
+fn a_report_states_that_systemd_would_leave_a_killed_broker_down() {
+    let text = report("supervisor: {brokers: {platform: systemd, back_off: none}}", &["kill broker2 for 5s"]);
+    assert_contains(&text, &["does not restart a killed broker", "Restart=on-failure"]);
+}
+
+#[test]
+fn a_size_and_the_maintenance_check_follow_the_flags_of_the_workload() {
+    let flags = "run,case.yaml,--set=start.size=100MB,--partitions=40,--rate=2";
+    assert_contains(&probed(&format!("{flags},--fault=kill broker2 for 5s"), &[]), &["4.0 GB of 40 logs"]);
+
+    let stop = format!("{flags},--fault=stop broker2");
+    assert_contains(&probed(&stop, &[]), &["none of 40 partitions", "workload's 2.0 kB/s", "outlasts 30 s"]);
+    assert_contains(&probed(&format!("{stop},--set=start.copy_rate=1kB/s"), &[]), &["CANNOT JUDGE", "never catch up"]);
+}
+
+#[test]
+fn a_lost_disk_gets_the_time_for_the_logs_that_the_run_does_not_copy() {
+    let text = probed("run,case.yaml,--set=start.other_logs=540x1GB,--fault=lose-disk broker2", &[]);
+    assert_contains(&text, &["540.0 GB take another 1 h"]);
 }

@@ -216,6 +216,9 @@ options! {
         /// The scenario's key `start.recovery_rate`.
         #[doc(hidden)]
         recovery_rate: crate::fingerprint::Unhashed<Option<u64>>;
+        /// The scenario's key `start.other_logs`, for the whole cluster.
+        #[doc(hidden)]
+        other_logs: crate::opaque::StoredLogs;
         /// The facts that a run derives from its scenario for every server.
         #[doc(hidden)]
         #[serde(skip)]

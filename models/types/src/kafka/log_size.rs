@@ -3,6 +3,11 @@
 //! Runs, the audit's capacity and the check before maintenance share these calculations. All rates are in bytes per
 //! second.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use serde::{Deserialize, Serialize};
+
 use crate::id::{FaultId, ProcessId, TopicPartition};
 use crate::time::Span;
 
@@ -28,13 +33,22 @@ pub fn unflushed(size: u64, segment_bytes: u64) -> u64 {
 
 /// Returns the bytes processed by the busiest of `threads` threads, when each takes the next log as it becomes free.
 pub fn longest_thread(logs: &[u64], threads: usize) -> u64 {
-    let mut busy = vec![0u64; threads.clamp(1, logs.len().max(1))];
+    let mut busy = BinaryHeap::from(vec![Reverse(0u64); threads.clamp(1, logs.len().max(1))]);
     for bytes in logs {
-        if let Some(free) = busy.iter_mut().min() {
-            *free = free.saturating_add(*bytes);
+        if let Some(mut free) = busy.peek_mut() {
+            free.0 = free.0.saturating_add(*bytes);
         }
     }
-    busy.into_iter().max().unwrap_or(0)
+    busy.into_iter().map(|thread| thread.0).max().unwrap_or(0)
+}
+
+/// Logs of equal size that a broker holds besides those of the simulated partitions. Only log recovery reads them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherLogs {
+    /// Their number.
+    pub count: u32,
+    /// The bytes in each.
+    pub size: u64,
 }
 
 /// The rates that limit a broker's log recovery.

@@ -13,7 +13,8 @@ use faultline_types::time::{Instant, Span};
 use super::consumption::Consumption;
 use super::open::{OpenOutages, WorkloadEnd};
 use super::slow::SlowWrites;
-use super::{Impact, Recorder};
+use super::supervisor::Trouble;
+use super::{Impact, Recorder, supervisor_troubles};
 use crate::checks::checker::CheckResults;
 use crate::checks::expectations::{Met, shown};
 
@@ -62,6 +63,8 @@ impl FigureChecker {
         let measured = Measured {
             consumption: Consumption::of(&self.recorder, now),
             slow: SlowWrites::longest(&self.recorder),
+            troubles: supervisor_troubles(&self.recorder),
+            is_simulated: self.visibility == Visibility::all(),
             impact: self.recorder.finish(now, results, clusters),
             has_final_logs: self.visibility.contains(Visibility::FINAL_LOGS),
             has_controllers: one + several > Span::ZERO
@@ -76,6 +79,8 @@ struct Measured {
     impact: Impact,
     consumption: Consumption,
     slow: Option<SlowWrites>,
+    troubles: Vec<Trouble>,
+    is_simulated: bool,
     has_final_logs: bool,
     has_controllers: bool,
 }
@@ -87,6 +92,8 @@ impl Measured {
         let has_writes = impact.summary.counts.sent > 0;
         let has_reads = has_reads(impact);
         let transactions = impact.transactions.total();
+        let troubles =
+            |is_counted: fn(&Trouble) -> bool| self.troubles.iter().filter(|it| is_counted(it)).count() as u64;
         let (value, is_known) = match figure {
             Figure::WriteOutage => (impact.write_outage().as_ns(), has_writes),
             Figure::ReadOutage => (impact.read_outage().as_ns(), has_reads || has_mirrored(impact, consumption)),
@@ -99,6 +106,8 @@ impl Measured {
             Figure::Availability => (impact.availability_ppm?, true),
             Figure::LostRecords => (impact.lost_records(), has_writes && self.has_final_logs),
             Figure::LostCopies => (super::lost_copies(impact), has_writes && self.has_final_logs),
+            Figure::CrashLoops => (troubles(Trouble::is_crash_loop), self.is_simulated),
+            Figure::CutShutdowns => (troubles(Trouble::is_cut_short), self.is_simulated),
             Figure::SkippedRecords => (impact.skipped_records(), has_reads),
             Figure::UnreadRecords => (consumption.readers.values().map(|it| it.unread).max()?, has_reads),
             Figure::RereadRecords => (impact.reread_records, has_reads),

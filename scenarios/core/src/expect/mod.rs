@@ -275,5 +275,9 @@ words!(
         FatalErrors = "fatal_errors", Count;
         /// Acknowledged records that survive at only one end of a mirror.
         LostCopies = "lost_copies", Count;
+        /// Crash loops of supervised nodes.
+        CrashLoops = "crash_loop", Count;
+        /// Shutdowns that outlasted their grace period.
+        CutShutdowns = "shutdown_cut_short", Count;
     }
 );

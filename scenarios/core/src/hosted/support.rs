@@ -70,7 +70,7 @@ fn of_cluster(scenario: &Scenario) -> Vec<String> {
     if scenario.has_real_clients() {
         found.push("guests or real clients: only modelled clients can reach hosted servers; use a `workload`".into());
     }
-    if start::is_stated(scenario) {
+    if start::is_stated(scenario) || start::has_sizes(scenario) {
         found.push("a starting state: a hosted cluster starts healthy and empty; replace `start` with faults".into());
     }
     if placement::is_mentioned(scenario) {

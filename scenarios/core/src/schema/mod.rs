@@ -283,10 +283,12 @@ fn start() -> Json {
         ("size", Value::Size.schema()),
         ("lag", each(Value::Size.schema())),
     ]);
+    let logs = || text("A number of logs and the size of each, such as 800x1GB");
     object([
         ("stopped", list(text("A broker, controller or ZooKeeper server"))),
         ("copy_rate", Value::RateOfBytes.schema()),
         ("recovery_rate", Value::RateOfBytes.schema()),
+        ("other_logs", json!({"anyOf": [logs(), each(logs())]})),
         ("groups", each(object([("lag", whole()), ("stopped", yes_or_no())]))),
         ("partitions", each(partition)),
     ])

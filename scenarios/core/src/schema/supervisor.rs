@@ -5,7 +5,7 @@ use serde_json::{Value as Json, json};
 use super::definition;
 use super::values::{choice, each, object, range, span, text, whole};
 use crate::fault::Value;
-use crate::supervisor::keys::{CHECKS, NONE, PLATFORMS};
+use crate::supervisor::keys::{CHECKS, NONE, PLATFORMS, POLICIES};
 
 pub(super) fn section() -> Json {
     let of_cluster = || {
@@ -42,6 +42,7 @@ pub(super) fn timers() -> Json {
         ("back_off", text("`none`, the delay before a restart, or the range within which it doubles")),
         ("start_limit", json!({"anyOf": [object([("burst", whole()), ("interval", span())]), choice([NONE])]})),
         ("min_ready", span()),
+        ("pod_management", choice(POLICIES.map(|(word, _)| word))),
         ("keys", each(text("The name of this key in the imported file"))),
     ])
 }

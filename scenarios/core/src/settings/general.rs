@@ -10,10 +10,8 @@ use faultline_types::zk::release::ZooKeeperRelease;
 use super::{Refusal, summarize, topics};
 use crate::cluster::FIXED;
 use crate::scenario::{Restart, Scenario};
-use crate::start;
 use crate::units::{self, parse_span, show_size, show_span};
 use crate::workload::Workload;
-use faultline_types::kafka::start::StartState;
 
 /// A setting with its accessors. Ranges are checked when the changed scenario is read back.
 pub(super) struct Field {
@@ -60,31 +58,6 @@ pub(super) const CLUSTER_FIELDS: &[Field] = &[
         set: |it, text| {
             let size = units::parse_size(text).and_then(|size| u32::try_from(size).ok());
             it.workload.record_size = size.ok_or_else(|| Refusal::expected(units::SIZE))?;
-            Ok(())
-        },
-    },
-    Field {
-        keys: &["start.copy_rate"],
-        get: |it| match start::of(it) {
-            Some(_) => Ok(units::show_rate_of_bytes(start::copy_rate(it))),
-            None => Err("the scenario has no starting state"),
-        },
-        set: |it, text| {
-            let rate = units::parse_rate_of_bytes(text).ok_or_else(|| Refusal::expected(units::RATE_OF_BYTES))?;
-            let state = start::clear(it).unwrap_or_default();
-            start::set(it, StartState { copy_rate: Some(rate), ..state });
-            Ok(())
-        },
-    },
-    Field {
-        keys: &["start.recovery_rate"],
-        get: |it| match start::of(it) {
-            Some(_) => Ok(units::show_rate_of_bytes(start::recovery_rate(it))),
-            None => Err("the scenario has no starting state"),
-        },
-        set: |it, text| {
-            let rate = units::parse_rate_of_bytes(text).ok_or_else(|| Refusal::expected(units::RATE_OF_BYTES))?;
-            crate::extras::set_recovery_rate(&mut it.cluster.kafka, Some(rate));
             Ok(())
         },
     },

@@ -23,6 +23,7 @@ mod layout;
 mod options;
 mod schedule;
 mod sites;
+mod sizes;
 mod supervisor;
 mod topics;
 
@@ -75,6 +76,8 @@ impl Scenario {
             settings.iter().map(|(key, value)| (key.as_ref().trim(), value.as_ref().trim())).collect();
         // These two replace defaults, and a value that was set just before would look like one.
         settings.sort_by_key(|(key, _)| !matches!(key.rsplit('.').next(), Some(CLIENT | "transactions")));
+        // Other settings may add partitions.
+        settings.sort_by_key(|(key, _)| key.ends_with("start.size"));
         let mut changed = self.clone();
         for (key, value) in &settings {
             changed = changed.apply(key, value).map_err(|why| format!("{key}={value}: {}", self.explain(key, why)))?;
@@ -116,7 +119,7 @@ impl Scenario {
             let own =
                 general::values(CLUSTER_FIELDS, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
             let own = own.chain(topics::values(&one.workload)).chain(general::values(clients::FIELDS, &one));
-            let own = own.chain(hosted::value(&one)).chain(supervisor::values(&one));
+            let own = own.chain(hosted::value(&one)).chain(supervisor::values(&one)).chain(sizes::values(&one));
             values.extend(own.map(|(key, value)| (format!("{prefix}{key}"), value)));
         }
         values
@@ -181,6 +184,7 @@ impl Scenario {
             let result = or_else(general::set(CLUSTER_FIELDS, one, key, value), || options::set(one, key, value));
             let result = or_else(result, || general::set(clients::FIELDS, one, key, value));
             let result = or_else(result, || sites::set(one, key, value));
+            let result = or_else(result, || sizes::set(one, key, value));
             let result = or_else(result, || hosted::set(one, key, value));
             let result = or_else(result, || supervisor::set(one, key, value));
             match or_else(result, || topics::set(one, key, value)) {
@@ -218,7 +222,7 @@ impl Scenario {
             return "`transactional.id` cannot be set for all producers; use `transactions=true`".to_owned();
         }
         let options = Owner::ALL.into_iter().flat_map(Owner::keys).chain(topics::keys());
-        let options = options.chain([crate::hosted::KEY.to_owned()]);
+        let options = options.chain([crate::hosted::KEY.to_owned()]).chain(sizes::KEYS.map(str::to_owned));
         let keys: Vec<String> = values.into_keys().chain(options).chain(layout::keys(self)).collect();
         let hint = hint(key, keys.iter().map(String::as_str));
         format!("`{key}` is not a simulated setting{hint} (`sim scenarios settings` lists the keys)")

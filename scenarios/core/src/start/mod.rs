@@ -3,6 +3,7 @@
 //! A run reaches it during the warm-up. Partitions are created with their stated leaders and ISRs, and the invariants
 //! check them like any others. The admin client then starts the reassignments, and the stopped processes get SIGTERM.
 
+pub mod logs;
 mod partition;
 #[cfg(test)]
 mod tests;
@@ -21,11 +22,11 @@ use crate::not_simulated::first_few;
 use crate::placement;
 use crate::scenario::{Phases, Scenario};
 
-/// Bytes per second at which a broker copies data from before the run, unless the scenario gives a rate. It is an
-/// assumption: less than half of a 1 Gbit/s link.
-pub const DEFAULT_COPY_RATE: u64 = 50_000_000;
-/// Bytes per second at which one thread recovers such data, unless the scenario gives a rate. It is an assumption too.
-pub const DEFAULT_RECOVERY_RATE: u64 = 200_000_000;
+/// Bytes per second at which a broker copies data from before the run, unless the scenario gives a rate. This and the
+/// next rate are the lower ends of what `tests/external/lab/sizes` measured on two cores.
+pub const DEFAULT_COPY_RATE: u64 = 150_000_000;
+/// Bytes per second at which one thread recovers such data, unless the scenario gives a rate.
+pub const DEFAULT_RECOVERY_RATE: u64 = 500_000_000;
 /// Time before the end of the warm-up at which the reassignments start.
 pub const MOVES_BEFORE: Span = Span::from_secs(45);
 /// Time before the end of the warm-up at which servers get SIGTERM. It covers [`GRACE`] and a session timeout.
@@ -176,6 +177,12 @@ pub fn copy_rate(scenario: &Scenario) -> u64 {
     of(scenario).and_then(|state| state.copy_rate).unwrap_or(DEFAULT_COPY_RATE)
 }
 
+/// Returns the copy rate of a broker whose logs grow by `load` bytes per second, if the scenario states the rate `stated`.
+/// An assumed rate is never the reason why a broker cannot catch up: one that carries a high load has headroom too.
+pub fn copy_rate_under(stated: Option<u64>, load: u64) -> u64 {
+    stated.unwrap_or(DEFAULT_COPY_RATE.max(load.saturating_mul(2)))
+}
+
 /// Returns the bytes per second at which one thread of the current cluster recovers data from before the run.
 pub fn recovery_rate(scenario: &Scenario) -> u64 {
     extras::recovery_rate(&scenario.cluster.kafka).unwrap_or(DEFAULT_RECOVERY_RATE)
@@ -185,12 +192,19 @@ pub fn recovery_rate(scenario: &Scenario) -> u64 {
 pub fn has_sizes(scenario: &Scenario) -> bool {
     let has_data = |it: &PartitionStart| it.size > 0 || it.lag.values().any(|bytes| *bytes > 0);
     of(scenario).is_some_and(|state| partitions(state).any(has_data))
+        || !extras::other_logs(&scenario.cluster.kafka).is_empty()
 }
 
 /// Returns the scenarios that each lack one part of the current cluster's state, the largest parts first.
 pub fn simpler(scenario: &Scenario) -> Vec<Scenario> {
-    let Some(state) = of(scenario) else { return Vec::new() };
     let mut all = Vec::new();
+    if !extras::other_logs(&scenario.cluster.kafka).is_empty() {
+        let mut simpler = scenario.clone();
+        extras::set_other_logs(&mut simpler.cluster.kafka, BTreeMap::new());
+        all.push(simpler);
+    }
+
+    let Some(state) = of(scenario) else { return all };
     let mut add = |change: &dyn Fn(&mut StartState)| {
         let (mut simpler, mut changed) = (scenario.clone(), state.clone());
         change(&mut changed);

@@ -9,7 +9,7 @@ use crate::units::{parse_span, show_span};
 pub(crate) const NONE: &str = "none";
 pub(crate) const PROBE_KEYS: &[&str] = &["check", "initial_delay", "period", "timeout", "failure_threshold"];
 /// Each key with those nested in it. The platform comes first, because it selects the defaults of the others.
-pub(crate) const KEYS: [(&str, &[&str]); 8] = [
+pub(crate) const KEYS: [(&str, &[&str]); 9] = [
     ("platform", &[]),
     ("liveness_probe", PROBE_KEYS),
     ("startup_probe", PROBE_KEYS),
@@ -18,6 +18,7 @@ pub(crate) const KEYS: [(&str, &[&str]); 8] = [
     ("back_off", &[]),
     ("start_limit", &["burst", "interval"]),
     ("min_ready", &[]),
+    ("pod_management", &[]),
 ];
 pub(crate) const PLATFORMS: [(&str, Platform); 4] = [
     ("kubernetes", Platform::Kubernetes),
@@ -32,6 +33,7 @@ pub(crate) const CHECKS: [(&str, Check); 5] = [
     ("controller-listener", Check::ControllerListener),
     ("running", Check::Running),
 ];
+pub(crate) const POLICIES: [(&str, bool); 2] = [("ordered", false), ("parallel", true)];
 const MAX_TIME: Span = Span::from_secs(24 * 3_600);
 
 /// Returns the key of a probe.
@@ -81,6 +83,7 @@ pub(crate) fn values(timers: &Timers) -> Vec<(String, String)> {
         add("start_limit", NONE.to_owned());
     }
     add("min_ready", show_span(timers.min_ready));
+    add("pod_management", word(&POLICIES, timers.is_parallel));
     all
 }
 
@@ -95,6 +98,7 @@ pub(crate) fn set(timers: &mut Timers, key: &str, text: &str) -> Result<(), Stri
         ("readiness_probe", name) => set_probe(&mut timers.readiness, Check::Listener, name, text)?,
         ("grace", _) => timers.grace = time(text, Span::ZERO)?,
         ("min_ready", _) => timers.min_ready = time(text, Span::ZERO)?,
+        ("pod_management", _) => timers.is_parallel = choice(&POLICIES, text)?,
         ("back_off", _) if text == NONE => timers.back_off = None,
         ("back_off", _) => {
             let (initial, max) = text.split_once("..").unwrap_or((text, text));

@@ -26,6 +26,7 @@ pub fn defaults(platform: Platform) -> Timers {
         back_off: Some(BackOff { initial: Span::from_secs(10), max: Span::from_secs(300) }),
         start_limit: None,
         min_ready: Span::ZERO,
+        is_parallel: false,
         keys: Default::default(),
     };
     if platform != Platform::Systemd {
@@ -91,7 +92,10 @@ pub fn start_deadline(kafka: &Kafka, broker: BrokerId) -> Option<StartDeadline> 
         };
         Some(StartDeadline { probe: kind, time: allowance(probe), includes_recovery })
     };
-    [ProbeKind::Startup, ProbeKind::Liveness].into_iter().filter_map(deadline).min_by_key(|it| !it.includes_recovery)
+    match (deadline(ProbeKind::Startup), deadline(ProbeKind::Liveness)) {
+        (Some(startup), Some(liveness)) if liveness.includes_recovery && !startup.includes_recovery => Some(liveness),
+        (startup, liveness) => startup.or(liveness),
+    }
 }
 
 /// Returns the name of a key in the user's own file, or else the name that `--set` takes.

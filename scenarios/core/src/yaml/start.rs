@@ -9,10 +9,10 @@ use super::census::is_true;
 use super::fields::{Item, unknown};
 use crate::deployment::ProcessKind;
 use crate::scenario::Scenario;
-use crate::start::{self, MAX_GROUP_PAUSE, TopicRules};
+use crate::start::{self, MAX_GROUP_PAUSE, TopicRules, logs};
 use crate::units::{self, show_span};
 
-/// Reads the state of the scenario's current cluster, and stores its recovery rate.
+/// Reads the state of the scenario's current cluster, and stores its recovery rate and other logs.
 pub(super) fn read(item: &Item<'_>, scenario: &mut Scenario) -> StartState {
     let mut fields = item.fields();
     let mut state = StartState::default();
@@ -27,6 +27,9 @@ pub(super) fn read(item: &Item<'_>, scenario: &mut Scenario) -> StartState {
     state.copy_rate = fields.optional("copy_rate").and_then(|rate| rate.parsed(&expected, is_positive));
     let recovery_rate = fields.optional("recovery_rate").and_then(|rate| rate.parsed(&expected, is_positive));
     crate::extras::set_recovery_rate(&mut scenario.cluster.kafka, recovery_rate);
+    if let Some(other) = fields.optional("other_logs") {
+        read_other_logs(&other, scenario);
+    }
     if let Some(groups) = fields.optional("groups") {
         read_groups(&groups, scenario, &mut state);
     }
@@ -64,6 +67,24 @@ fn read_stopped(item: &Item<'_>, scenario: &Scenario, state: &mut StartState) {
     } else if !state.stopped.is_empty() && kafka.initial_brokers().all(|broker| state.stopped.contains(&broker.id)) {
         item.error("all brokers are stopped, but a run needs one to start; stop it with a fault");
     }
+}
+
+/// Reads one value for all brokers, or one for each id.
+fn read_other_logs(item: &Item<'_>, scenario: &mut Scenario) {
+    let kafka = &mut scenario.cluster.kafka;
+    let mut all = BTreeMap::new();
+    if item.node.scalar().is_some() {
+        let own = item.parsed(logs::OTHER_LOGS, logs::parse).unwrap_or_default();
+        all.extend(kafka.initial_brokers().map(|broker| (broker.id, own)));
+    } else {
+        for (key, entry) in item.entries("broker ids and their logs") {
+            match kafka.brokers.iter().find(|broker| broker.id.to_string() == key.name) {
+                Some(broker) => all.extend(entry.parsed(logs::OTHER_LOGS, logs::parse).map(|own| (broker.id, own))),
+                None => entry.error(format!("`{}` is not valid; expected the id of a broker", key.name)),
+            }
+        }
+    }
+    crate::extras::set_other_logs(kafka, all);
 }
 
 fn read_groups(item: &Item<'_>, scenario: &Scenario, state: &mut StartState) {

@@ -4,18 +4,24 @@ use faultline_scenario::supervisor::{self, Check, Platform, Probe, ProbeKind, Ti
 use faultline_types::time::Span;
 
 use super::checks::Ports;
-use super::kubelet::{PROBES, Section, probe};
+use super::kubelet::{GRACE, PROBES, Section, probe};
 use crate::properties::release::{Named, is_since};
 use crate::{Findings, Place};
 
 /// First version of Bitnami's chart whose liveness probe runs `pgrep -f kafka` (bitnami/charts#26134). Earlier ones
 /// connect to the same port as the other probes.
 const PGREP: [u32; 3] = [28, 2, 6];
+/// First version with `minReadySeconds`.
+const MIN_READY: [u32; 3] = [26, 3, 0];
+/// First version in which a custom probe replaces the chart's own even if that is enabled.
+const CUSTOM_PROBE_WINS: [u32; 3] = [18, 4, 4];
 const GIVE_VERSION: &str = "give the chart's version in a Chart.yaml next to the values";
 
 /// Reads the values of Confluent's `cp-kafka`, whose StatefulSet sets no probes and no grace period.
 pub(crate) fn confluent(values: &Section<'_>) -> Timers {
-    supervisor::defaults(values.platform(Platform::StatefulSet))
+    let mut timers = supervisor::defaults(values.platform(Platform::StatefulSet));
+    values.read_pod_management(&mut timers, "OrderedReady");
+    timers
 }
 
 /// Reads the values of the last version of `incubator/kafka`, whose liveness probe runs `jps`.
@@ -25,6 +31,7 @@ pub(crate) fn incubator(values: &Section<'_>) -> Timers {
     values.read_probe(&mut timers, ProbeKind::Liveness, "livenessProbe", probe(Check::Process, 30, 5));
     values.read_probe(&mut timers, ProbeKind::Readiness, "readinessProbe", probe(Check::Listener, 30, 5));
     values.read_grace(&mut timers);
+    values.read_pod_management(&mut timers, "OrderedReady");
     timers
 }
 
@@ -45,7 +52,12 @@ impl Bitnami<'_> {
         let section = self.section.map_or_else(|| self.values.clone(), |name| self.values.child(name));
         let mut timers = supervisor::defaults(section.platform(Platform::StatefulSet));
         section.read_grace(&mut timers);
-        if self.section.is_some() {
+        // The template's `if` drops a zero.
+        if section.get(GRACE).and_then(|node| node.scalar()) == Some("0") {
+            timers.grace = supervisor::defaults(timers.platform).grace;
+        }
+        section.read_pod_management(&mut timers, "Parallel");
+        if self.section.is_some() && !self.is_before(MIN_READY) {
             section.read_min_ready(&mut timers);
         }
 
@@ -62,6 +74,7 @@ impl Bitnami<'_> {
                 section.get(custom).is_some_and(|node| node.scalar().is_some() || !node.entries().is_empty());
             let is_enabled = node.and_then(|node| section.fields.flag(node, &["enabled"]));
             let is_enabled = is_enabled.unwrap_or(kind != ProbeKind::Startup);
+            let is_custom = is_custom && !(is_enabled && self.is_before(CUSTOM_PROBE_WINS));
             if let Some(node) = node
                 && (is_custom || !is_enabled)
             {
@@ -86,6 +99,9 @@ impl Bitnami<'_> {
             }
 
             if kind == ProbeKind::Liveness {
+                if self.is_before([9, 0, 0]) {
+                    default.failure_threshold = 2;
+                }
                 match self.runs_pgrep(findings) {
                     Some(true) => default.check = Check::Process,
                     Some(false) => {}
@@ -98,6 +114,10 @@ impl Bitnami<'_> {
             section.read_probe(&mut timers, kind, field, default);
         }
         timers
+    }
+
+    fn is_before(&self, first: [u32; 3]) -> bool {
+        self.version.and_then(newest_in_range).is_some_and(|version| version < first)
     }
 
     /// Returns whether the liveness probe only looks for the process, or `None` if nothing dates the chart.

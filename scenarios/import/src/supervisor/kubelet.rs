@@ -93,13 +93,19 @@ impl<'a> Section<'a> {
     }
 
     pub(super) fn read_grace(&self, timers: &mut Timers) {
-        timers.grace = self.period(GRACE, timers.grace);
+        // The kubelet's `minimumGracePeriodInSeconds`.
+        timers.grace = self.period(GRACE, timers.grace).max(Span::from_secs(2));
         self.name(timers, "grace", GRACE);
     }
 
     pub(super) fn read_min_ready(&self, timers: &mut Timers) {
         timers.min_ready = self.period("minReadySeconds", timers.min_ready);
         self.name(timers, "min_ready", "minReadySeconds");
+    }
+
+    pub(super) fn read_pod_management(&self, timers: &mut Timers, default: &str) {
+        let policy = self.node.and_then(|node| self.fields.text(node, &["podManagementPolicy"]));
+        timers.is_parallel = policy.unwrap_or(default) == "Parallel";
     }
 
     /// Returns the platform that `updateStrategy` selects. With `OnDelete`, Kubernetes leaves the roll to the user.

@@ -55,6 +55,10 @@ pub(crate) fn check_roll(timers: &Timers, place: Place<'_>, findings: &mut Findi
         let text = "the pods have no readiness probe, so a rolling update does not wait for Kafka to start";
         findings.warn(place, text.to_owned());
     }
+    if timers.platform == Platform::StatefulSet && timers.is_parallel && timers.min_ready > Span::ZERO {
+        findings
+            .assume(place, "Kubernetes is 1.34 or later; earlier ones ignore `minReadySeconds` in a `Parallel` roll");
+    }
 }
 
 /// Records the user's `name` for the scenario key `key`, and the `FILE:LINE` that sets it, for the text of fixes.

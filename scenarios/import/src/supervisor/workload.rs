@@ -27,6 +27,7 @@ pub(crate) fn read(workload: &Node, index: usize, container: &Container, finding
         // `apps/v1beta1` defaults to `OnDelete`.
         let is_legacy = workload.text("apiVersion") == Some("apps/v1beta1");
         timers.platform = of_spec.platform(if is_legacy { Platform::Kubernetes } else { Platform::StatefulSet });
+        of_spec.read_pod_management(&mut timers, "OrderedReady");
         of_spec.read_min_ready(&mut timers);
     }
     of_pod.read_grace(&mut timers);

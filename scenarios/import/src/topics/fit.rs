@@ -8,6 +8,7 @@ use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::placement::UNKNOWN_CONSTRAINTS;
 use faultline_scenario::scenario::Scenario;
 use faultline_scenario::start;
+use faultline_scenario::start::logs::{self, Estimate};
 use faultline_scenario::workload::TopicSpec;
 use faultline_types::id::{BrokerId, Topic};
 use faultline_types::kafka::constraints::Constraints;
@@ -77,6 +78,7 @@ pub(super) fn apply(
     }
     let limit = answers.max_partitions.unwrap_or(DEFAULT_MAX_PARTITIONS);
     lines.splice(0..0, set_workload(&own, scenario, limit, label, start, findings));
+    logs::preserve(scenario, &logs::active_segments(scenario, census, Estimate::Even));
     lines
 }
 

@@ -6,6 +6,7 @@
 //!
 //! `described` holds partitions as Kafka describes them. `brokers` matches their ids to the cluster's, `constraints`
 //! matches Confluent Server's placement constraints, and `assumed` supplies a cluster for topics that come without one.
+//! `log_dirs` adds the sizes that `kafka-log-dirs` prints.
 
 mod assumed;
 mod brokers;
@@ -14,6 +15,7 @@ mod constraints;
 mod described;
 mod fit;
 mod listing;
+mod log_dirs;
 mod resource;
 mod sample;
 mod state;
@@ -105,7 +107,7 @@ pub(super) struct Topics {
 
 /// Returns whether a file describes topics and no cluster.
 pub fn is_topics(file: &str, text: &str) -> bool {
-    resource::has_only_topics(text) || !super::is_yaml(file) && is_listing(text)
+    resource::has_only_topics(text) || !super::is_yaml(file) && is_listing(text) || log_dirs::is_log_dirs(text)
 }
 
 /// Like [`crate::topics()`], and replaces the topics of the census too.
@@ -138,10 +140,13 @@ impl Topics {
         for file in resources {
             resource::read(file, true, &mut topics);
         }
+        let (sizes, listings): (Vec<_>, Vec<_>) =
+            listings.into_iter().partition(|(_, text)| log_dirs::is_log_dirs(text));
         // A listing shows what the cluster really has, so it comes last and wins.
         for file in listings {
             listing::read(file, &mut topics);
         }
+        log_dirs::read(&sizes, &mut topics);
         if topics.findings.errors.is_empty() { Ok(topics) } else { Err(topics.findings.errors) }
     }
 

@@ -11,6 +11,7 @@ use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::kafka::profile::ClientProfile;
 use serde::Serialize;
 
+use super::advice::candidates::supervisor;
 use super::observers;
 use super::subject::Role;
 
@@ -108,7 +109,10 @@ impl Change {
                     let lines = libraries(cluster).into_iter().map(|client| native_setting(client, name, value));
                     format!("Set {}", Vec::from_iter(lines.collect::<BTreeSet<_>>()).join(", or "))
                 }
-                None => cluster.cluster.kafka.instruction(key, value),
+                None => match supervisor::phrase(cluster, key, value) {
+                    Some(phrase) => format!("Set {phrase}"),
+                    None => cluster.cluster.kafka.instruction(key, value),
+                },
             },
             Self::TopicSetting { topics, key: FACTOR, value } => {
                 format!("Raise the replication factor of {} to {value}", first_few(topics))

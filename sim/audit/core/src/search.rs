@@ -90,6 +90,7 @@ pub fn find(
         if !meets_goal(matrix) && analysis.findings.iter().any(|weakness| weakness.problem.is_current()) {
             queue.extend(&[], [Vec::new()]);
         }
+        queue.extend(&[], tuning::probes(subject, &causes(matrix)));
         queue.extend(&[], tuning::proposals(subject, &causes(matrix), goal.max_outage));
     }
 
@@ -123,6 +124,7 @@ pub fn find(
             }
             return Ok((search, Some(Fixed { subject, analysis, matrix })));
         }
+        queue.extend(&changes, tuning::probes(&subject, &causes(&matrix.outcomes)));
         queue.extend(&changes, tuning::proposals(&subject, &causes(&matrix.outcomes), goal.max_outage));
     }
     Ok((search, None))

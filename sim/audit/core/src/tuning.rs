@@ -8,6 +8,7 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::time::Span;
 
+use super::advice::candidates::supervisor::longer_start;
 use super::change::{BOOTSTRAP, Change, ZOOKEEPER_CONNECT};
 use super::layout::Layout;
 use super::repair::{self, USUAL_FACTOR, set_factor};
@@ -122,6 +123,15 @@ pub(super) fn proposals(subject: &Subject, causes: &BTreeSet<CauseId>, max_outag
     structural.retain(|changes| !changes.is_empty());
     // Another timeout may avoid a lack of replicas with these seeds, but not with others.
     if structural.is_empty() { timeouts } else { structural }
+}
+
+/// Returns the change that ends a crash loop under the brokers' probes, if that may be among the `causes`.
+pub(super) fn probes(subject: &Subject, causes: &BTreeSet<CauseId>) -> Option<Vec<Change>> {
+    if !causes.contains(&CauseId::ProcessFault) {
+        return None;
+    }
+    let (key, value) = longer_start(subject)?;
+    Some(vec![Change::setting(key, value)])
 }
 
 /// Halves a timeout, to at most half of `max_outage`, as far as the platform allows. `None` if it cannot be lowered.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use faultline_analysis::timeline::{about, many, size};
 use faultline_audit_core::maintenance::{Awaited, Check, Condition, Effect, Partitions, Timing};
 use faultline_report::result::gates::Gates;
+use faultline_report::text::summary;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::{Census, CensusTopic, Fact, Impairment, Unread};
 use faultline_scenario::not_simulated::first_few;
@@ -59,7 +60,10 @@ impl Report {
         let mut report = Self::without_runs(scenario, census, source)?;
         if report.can_simulate {
             match report.check.simulate(scenario, gates) {
-                Ok(timing) => report.timing = Some(timing),
+                Ok(mut timing) => {
+                    report.doubts.extend(timing.doubt.take());
+                    report.timing = Some(timing);
+                }
                 Err(why) => report.doubts.push(format!("{why}.")),
             }
         }
@@ -113,6 +117,11 @@ impl Report {
     /// Returns whether the maintenance is known to be safe.
     pub fn is_safe(&self) -> bool {
         !self.is_unsafe() && self.doubts.is_empty()
+    }
+
+    /// Returns whether a timer or the timing makes it unsafe, for which an ordinary run may find a fix.
+    pub fn needs_run(&self) -> bool {
+        self.harm().is_some() && !self.check.effects.iter().any(Effect::is_unsafe)
     }
 
     fn is_unsafe(&self) -> bool {
@@ -170,8 +179,12 @@ impl Report {
         Some(format!("The stop needs these idle links, from follower to leader: {}.", first_few(&links)))
     }
 
-    fn harm(&self) -> Option<&String> {
-        self.timing.as_ref()?.harm.as_ref()
+    fn harm(&self) -> Option<String> {
+        let timing = self.timing.as_ref()?;
+        match &timing.harm {
+            Some(harm) => Some(format!("In a simulation, {}.", harm.trim_end_matches('.'))),
+            None => timing.crash_loop.clone(),
+        }
     }
 
     /// Returns the first unsafe effect, or else the one with the least margin.
@@ -202,7 +215,7 @@ impl Report {
         }
 
         if let Some(harm) = self.harm() {
-            return format!("In a simulation, {}.", harm.trim_end_matches('.'));
+            return harm;
         }
         if let Some(doubt) = self.doubts.first() {
             return format!("No known partition is affected, but the answer is open: {doubt}");
@@ -261,6 +274,7 @@ impl Report {
                 "Duration",
                 Vec::from_iter(steps.map(|span| format!("The steps took {} in the simulation.", about(span)))),
             ),
+            ("Shutdown", Vec::from_iter(summary::sizes::shutdown(&self.check.subject.scenario))),
             ("Margin", self.margin(worst)),
             ("Unread", self.doubts.iter().skip(is_in_headline).cloned().collect()),
             ("Assumed", self.caveats()),
@@ -533,6 +547,9 @@ fn stall(timing: &Timing, effect: &Effect) -> String {
 
 fn catch_up(timing: &Timing) -> Option<String> {
     let rejoin = timing.rejoin_ns?;
+    if timing.crash_loop.is_some() {
+        return Some("Never, unless the probe allows more time or the broker stops cleanly.".to_owned());
+    }
     if let Some(throttle) = timing.throttle {
         let (throttle, missed) = (size(throttle), size(timing.missed_bytes));
         return Some(format!(
@@ -543,7 +560,7 @@ fn catch_up(timing: &Timing) -> Option<String> {
 
     let rate = format!("{}/s (--set start.copy_rate)", size(timing.copy_rate));
     let Some(copy) = timing.copy_ns else {
-        return Some(format!("Never at the assumed {rate}, since the broker's logs grow faster."));
+        return Some(format!("Never at {rate}, since the broker's logs grow faster."));
     };
 
     let recovery = timing.log_recovery.map_or(Span::ZERO, |recovery| recovery.duration_ns);
@@ -551,7 +568,9 @@ fn catch_up(timing: &Timing) -> Option<String> {
     if timing.missed_bytes > 0 {
         text += &format!(", including {} to copy at an assumed {rate}", size(timing.missed_bytes));
     }
-    if timing.write_rate.is_none() {
+    if let Some(writes) = timing.simulated_write_rate {
+        text += &format!(", if it gets the workload's {}/s (--rate, --set record.size)", size(writes));
+    } else if timing.write_rate.is_none() {
         text += ", plus the time to copy the missed writes, whose rate is unknown";
     }
     if let Some(recovery) = timing.log_recovery {

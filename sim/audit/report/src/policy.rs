@@ -4,7 +4,7 @@
 
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE};
 use faultline_report::result::gates::Gates;
-use faultline_report::result::{Kind, LOST_COPIES};
+use faultline_report::result::{CRASH_LOOP, Kind, LOST_COPIES, NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT};
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::IsrRisks;
 use faultline_scenario::expect::impact::FigureBound;
@@ -125,6 +125,7 @@ impl Policy {
             (Class::Run(_), Scope::Stored) => "pass it to the command that runs the shards",
             (Class::Run(kind), Scope::Run | Scope::Campaign) => match figure(kind) {
                 Some(_) => return None,
+                None if kind == NEVER_CATCHES_UP => "use --deny not-recovered, which includes it",
                 None => "simulated runs store no figure for it; --deny degraded fails on every warning",
             },
         })
@@ -234,6 +235,8 @@ fn figure(kind: Kind) -> Option<(Figure, Span)> {
         Kind::CommitOutage | Kind::MirrorLag | Kind::StuckCheckpoints => (Figure::ReadOutage, MAX_PASSING_READ_OUTAGE),
         Kind::SkippedRecords => (Figure::SkippedRecords, Span::ZERO),
         LOST_COPIES => (Figure::LostCopies, Span::ZERO),
+        CRASH_LOOP => (Figure::CrashLoops, Span::ZERO),
+        SHUTDOWN_CUT_SHORT => (Figure::CutShutdowns, Span::ZERO),
         Kind::UnreadRecords => (Figure::UnreadRecords, Span::ZERO),
         Kind::FailedSends => (Figure::FailedSends, Span::ZERO),
         Kind::FailedRebalances => (Figure::FailedRebalances, Span::ZERO),

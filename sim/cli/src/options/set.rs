@@ -148,7 +148,10 @@ fn report_hidden(Subject { scenario, censuses, remarks }: Subject<'_>, overrides
 
 /// Describes the effect of overrides in one line, including the values that changed as a consequence.
 fn describe(label: &str, before: &Scenario, after: &Scenario) -> String {
-    let differences = settings::differences(&[before, after]);
+    let mut differences = settings::differences(&[before, after]);
+    if differences.iter().any(|it| it.key.ends_with("disk.bandwidth")) {
+        differences.retain(|it| it.key != "layout.hosts");
+    }
     let change = |Difference { key, values }: &Difference| {
         let [was, is] = [0, 1].map(|index| values[index].as_deref().unwrap_or("unset"));
         format!("{key}={is} (was {was})")

@@ -241,6 +241,8 @@ fn symptom_of_figure(figure: Figure, result: &RunResult) -> Symptom {
             Symptom::ConsumerDelay
         }
         Figure::LostRecords | Figure::LostCopies => Symptom::LostRecords,
+        Figure::CrashLoops => Symptom::NoRecovery,
+        Figure::CutShutdowns => Symptom::FailedStep,
         Figure::SkippedRecords => Symptom::SkippedRecords,
         Figure::Duplicates => Symptom::Duplicates,
         // The sends of an endless stall have yet to fail.

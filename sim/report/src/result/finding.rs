@@ -268,6 +268,8 @@ kinds! {
     SHUTDOWN_CUT_SHORT = "shutdown-cut-short", FailedStep;
     /// A replica will never catch up, because new writes take all of a throttle, a link, a fetcher or a disk.
     NEVER_CATCHES_UP = "never-catches-up", NoRecovery;
+    /// A replica needs longer to catch up than a run waits for it. Everything else recovered.
+    SLOW_CATCH_UP = "slow-catch-up", NoRecovery;
 }
 
 impl Kind {

@@ -53,7 +53,7 @@ use self::effects::{applications, violations};
 use self::failover::Failover;
 pub use self::finding::{
     CRASH_LOOP, EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES,
-    NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT, UNSAFE_STOP,
+    NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT, SLOW_CATCH_UP, UNSAFE_STOP,
 };
 use self::gates::Gates;
 use self::guest_metrics::GuestMetrics;
@@ -141,7 +141,7 @@ impl RunResult {
             findings.extend(effects::slow_partition(scenario, slow, &impact, &topics));
         }
         effects::add_lasting_harm(open, deleted, &mut findings);
-        effects::add_endless_copies(&sizes.never, &mut findings);
+        effects::add_unfinished_copies(&sizes, finished, &mut findings);
         findings.extend(effects::unsafe_stop(&impact, &table, &topics));
         effects::supervisor::add_findings(&troubles, &mut findings);
         let denied = violations::name_denied(&finished.judgement, &mut findings);

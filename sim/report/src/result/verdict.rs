@@ -12,7 +12,7 @@ use super::gates::{FAIL_ON_SPLIT_BRAIN, Gates};
 use super::limits::{FAIL_ON_DEGRADED, missed};
 use super::marks::Marks;
 use super::scorecard::Scorecard;
-use super::{ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind};
+use super::{ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, SLOW_CATCH_UP};
 use crate::rerun::allowance::{self, KnownBug};
 
 /// The inputs of a verdict.
@@ -68,8 +68,10 @@ impl Verdict {
         let Scorecard { metrics, more } = &mut self.figures;
         metrics.status = self.findings[0].status;
         // A run that was cut short does not show whether the cluster would recover.
-        let is_cut_short =
-            self.findings.iter().any(|finding| matches!(finding.kind, Kind::Stopped | Kind::IncompleteHistory));
+        let is_cut_short = self
+            .findings
+            .iter()
+            .any(|finding| matches!(finding.kind, Kind::Stopped | Kind::IncompleteHistory | SLOW_CATCH_UP));
         let never_recovered = !metrics.recovered && metrics.status != Status::Pass && !is_cut_short;
         let has = |kind| self.findings.iter().any(|finding| finding.kind == kind);
         let open = OpenOutages { writes: has(ENDLESS_WRITE_OUTAGE), reads: has(ENDLESS_READ_OUTAGE) };

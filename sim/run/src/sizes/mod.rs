@@ -4,6 +4,7 @@
 //! its way. The cost therefore does not depend on the bytes. A replica that has them all fetches the run's own records
 //! over the simulated network.
 
+mod pace;
 mod plan;
 mod share;
 
@@ -18,6 +19,7 @@ use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::kafka::log_size::{CopyProgress, RecoveryRates};
 use faultline_types::time::{Instant, Span};
 
+use self::pace::Pace;
 use crate::inject::Injector;
 use crate::member::{Member, Members};
 
@@ -38,7 +40,8 @@ const REGISTRATION: Span = Span::from_secs(20);
 struct Broker {
     process: ProcessId,
     cluster: ClusterId,
-    copy_rate: u64,
+    /// The copy rate, if the scenario states it.
+    copy_rate: Option<u64>,
     recovery_rate: u64,
     start_up: Span,
     /// Its incarnation at the end of the last fault or step.
@@ -62,8 +65,7 @@ pub(crate) struct Sizes {
     brokers: Vec<Broker>,
     next_tick: Instant,
     growth: ChunkedMap<(ClusterId, TopicPartition), Growth>,
-    /// Bytes of the run's own records for which a follower has already waited.
-    paid: ChunkedMap<(ProcessId, TopicPartition), u64>,
+    pace: Pace,
     copies: Vec<CopyProgress>,
 }
 
@@ -94,7 +96,7 @@ impl Sizes {
                     brokers.push(Broker {
                         process: process.id,
                         cluster: scenario.cluster_id,
-                        copy_rate: start::copy_rate(scenario),
+                        copy_rate: start::of(scenario).and_then(|state| state.copy_rate),
                         recovery_rate: start::recovery_rate(scenario),
                         start_up: scenario.broker_restart_time().1,
                         incarnation: 0,
@@ -103,7 +105,7 @@ impl Sizes {
                 }
             }
         }
-        Self { brokers, next_tick: start, growth: ChunkedMap::new(), paid: ChunkedMap::new(), copies: Vec::new() }
+        Self { brokers, next_tick: start, growth: ChunkedMap::new(), pace: Pace::default(), copies: Vec::new() }
     }
 
     /// Returns the time of the next tick; `None` if no log has a size.
@@ -140,9 +142,10 @@ impl Sizes {
 
         self.measure_growth(sim);
         let copies = self.plan(sim, injector);
-        for (copy, fetch_time) in copies.iter().filter(|(copy, _)| copy.stated > 0) {
-            self.advance(sim, copy, *fetch_time);
+        for (copy, _) in copies.iter().filter(|(copy, _)| copy.stated > 0) {
+            self.advance(sim, copy);
         }
+        self.pace.tick(&copies, sim);
         self.copies = copies.into_iter().map(|(copy, _)| copy).collect();
     }
 
@@ -166,20 +169,11 @@ impl Sizes {
     }
 
     /// Credits a copy with the last tick, at the lower of its rates before and after.
-    fn advance(&mut self, sim: &mut Simulation<Node>, copy: &CopyProgress, fetch_time: Span) {
+    fn advance(&self, sim: &mut Simulation<Node>, copy: &CopyProgress) {
         let key = (copy.follower, copy.partition);
         let Ok(before) = self.copies.binary_search_by_key(&key, |it| (it.follower, it.partition)) else { return };
         let allowed = copy.rate.min(self.copies[before].rate) / TICKS_PER_SECOND;
-
-        // If the run's own records would be fetched faster than the limit allows, the last byte waits for the difference.
-        let is_early = !plan::limits_fetches(copy.limit) && fetch_time < copy.remaining.unwrap_or(Span::MAX);
-        let mut bytes = allowed.min(copy.stated);
-        if bytes == copy.stated && is_early && allowed < copy.behind {
-            bytes -= 1;
-            *self.paid.entry(key).or_default() += allowed - bytes;
-        } else {
-            self.paid.remove(&key);
-        }
+        let bytes = allowed.min(copy.stated);
 
         sizes::receive(replicas_mut(sim, copy.follower), copy.partition, bytes);
         sizes::send(replicas_mut(sim, copy.leader), copy.partition, bytes);
@@ -194,7 +188,8 @@ impl Sizes {
             let has_role = sizes::sources(manager).next().is_some() || sizes::sinks(manager).next().is_some();
             is_returning && (!has_role || sizes::has_backlog(manager))
         };
-        let is_copying = self.copies.iter().any(|copy| copy.stated > 0 && copy.remaining.is_some());
+        let is_copying =
+            self.copies.iter().any(|copy| (copy.stated > 0 || self.pace.slows(copy)) && copy.remaining.is_some());
         sim.now() < planned_end + MAX_COPY_TIME && is_copying
             || sim.now() < planned_end + MAX_RECOVERY_TIME && self.brokers.iter().any(may_have_work)
     }

@@ -4,13 +4,14 @@ use faultline_cluster::kafka::replica::sizes::{self, Sink, Source};
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Simulation, bulk};
 use faultline_engine::net::bulk::{BulkPath, Queue};
+use faultline_scenario::start;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{FaultId, HostId, ProcessId, TopicPartition};
 use faultline_types::kafka::log_size::{CopyLimit, CopyProgress};
 use faultline_types::ports::KAFKA_PORT;
 use faultline_types::process::Process;
-use faultline_types::time::Span;
 
+use super::pace::Position;
 use super::share::{Flow, Resource, shares};
 use super::{Sizes, replicas};
 use crate::inject::Injector;
@@ -28,8 +29,8 @@ struct Pair<'a> {
     writes: u64,
     /// Bytes that the follower lacks; `None` if it keeps up.
     behind: Option<u64>,
-    /// Bytes of the run's own records that it has yet to fetch.
-    missed: u64,
+    /// The average size of the run's own records.
+    record_bytes: u64,
     copy_rate: u64,
 }
 
@@ -47,15 +48,9 @@ enum Owner {
 /// A limit with its owner, its bytes per second, and the fault that sets it.
 type Limit = (CopyLimit, Owner, u64, Option<FaultId>);
 
-/// Returns whether simulated fetches meet a limit too.
-pub(super) fn limits_fetches(limit: CopyLimit) -> bool {
-    !matches!(limit, CopyLimit::CopyRate | CopyLimit::LeaderDisk | CopyLimit::FollowerDisk)
-}
-
 impl Sizes {
-    /// Returns the replicas that are catching up now, ordered by follower and partition. Each comes with the time in
-    /// which it would fetch the run's own records over the simulated network.
-    pub(super) fn plan(&self, sim: &Simulation<Node>, injector: &Injector) -> Vec<(CopyProgress, Span)> {
+    /// Returns the replicas that are catching up now, ordered by follower and partition.
+    pub(super) fn plan(&self, sim: &Simulation<Node>, injector: &Injector) -> Vec<(CopyProgress, Position)> {
         let pairs = self.pairs(sim);
         if pairs.iter().all(|pair| pair.behind.is_none()) {
             return Vec::new();
@@ -82,15 +77,8 @@ impl Sizes {
             }
         }
 
-        let current = shares(&resources, &flows);
-        for (flow, (pair, _)) in flows.iter_mut().zip(&lagging) {
-            flow.behind = pair.missed;
-            flow.resources.retain(|at| limits_fetches(labels[*at].0));
-        }
-        let fetches = shares(&resources, &flows);
-
         let mut copies = Vec::new();
-        for (((pair, behind), share), fetch) in lagging.into_iter().zip(current).zip(fetches) {
+        for ((pair, behind), share) in lagging.into_iter().zip(shares(&resources, &flows)) {
             let (limit, by) = labels[share.bottleneck];
             let copy = CopyProgress {
                 partition: pair.sink.partition,
@@ -105,7 +93,7 @@ impl Sizes {
                 remaining: share.remaining,
                 by,
             };
-            copies.push((copy, fetch.remaining.unwrap_or(Span::MAX)));
+            copies.push((copy, Position { log_end: pair.sink.log_end, record_bytes: pair.record_bytes }));
         }
         copies.sort_unstable_by_key(|(copy, _)| (copy.follower, copy.partition));
         copies
@@ -124,33 +112,26 @@ impl Sizes {
         let mut pairs = Vec::new();
         for broker in running() {
             let (follower, manager) = (broker.process, replicas(sim, broker.process));
+            let writes_to = |sink: &Sink| self.growth.get(&(broker.cluster, sink.partition)).map_or(0, |it| it.rate);
+            let copy_rate =
+                start::copy_rate_under(broker.copy_rate, sizes::sinks(manager).map(|it| writes_to(&it)).sum());
             for sink in sizes::sinks(manager) {
                 let Some(&(leader, source)) = sources.get(&(broker.cluster, sink.leader, sink.partition)) else {
                     continue;
                 };
-                let writes = self.growth.get(&(broker.cluster, sink.partition)).map_or(0, |growth| growth.rate);
+                let writes = writes_to(&sink);
                 let record_bytes = source.bytes / source.log_end.saturating_sub(source.log_start).max(1);
                 let missed = source.log_end.saturating_sub(sink.log_end.max(source.log_start)) * record_bytes;
 
                 let behind = if sink.backlog > 0 {
-                    let paid = self.paid.get(&(follower, sink.partition)).copied().unwrap_or(0);
-                    Some(sink.backlog.saturating_add(missed.saturating_sub(paid)))
+                    Some(sink.backlog.saturating_add(missed))
                 } else if missed > writes * MAX_LAG_SECONDS + record_bytes && !source.isr.contains(&sizes::id(manager))
                 {
                     Some(missed)
                 } else {
                     None
                 };
-                pairs.push(Pair {
-                    leader,
-                    follower,
-                    source,
-                    sink,
-                    writes,
-                    behind,
-                    missed,
-                    copy_rate: broker.copy_rate,
-                });
+                pairs.push(Pair { leader, follower, source, sink, writes, behind, record_bytes, copy_rate });
             }
         }
         pairs
@@ -173,17 +154,16 @@ impl Pair<'_> {
             limits.push((CopyLimit::FollowerThrottle, Owner::Broker(self.follower), rate, None));
         }
 
-        // Records of the run itself pass through the page cache.
+        let disk = |limit, process, (rate, fault): (u64, Option<_>)| {
+            let host = sim.host_of(process);
+            (limit, Owner::Host(host), rate, fault.and_then(|it| injector.fault_of_disk(host, it)))
+        };
+        // The leader has the run's own records in its page cache.
         if self.sink.backlog > 0 {
-            for (limit, process, (rate, fault)) in [
-                (CopyLimit::LeaderDisk, self.leader, bulk::read_rate(sim, self.leader)),
-                (CopyLimit::FollowerDisk, self.follower, bulk::write_rate(sim, self.follower)),
-            ] {
-                let host = sim.host_of(process);
-                limits.push((limit, Owner::Host(host), rate, fault.and_then(|it| injector.fault_of_disk(host, it))));
-            }
-            limits.push((CopyLimit::CopyRate, Owner::Broker(self.follower), self.copy_rate, None));
+            limits.push(disk(CopyLimit::LeaderDisk, self.leader, bulk::read_rate(sim, self.leader)));
         }
+        limits.push(disk(CopyLimit::FollowerDisk, self.follower, bulk::write_rate(sim, self.follower)));
+        limits.push((CopyLimit::CopyRate, Owner::Broker(self.follower), self.copy_rate, None));
         limits
     }
 

@@ -35,6 +35,11 @@ impl Prober {
         }
     }
 
+    /// Makes the next attempt due as soon as the initial delay after `start` allows (`manualTriggerCh`).
+    pub(super) fn trigger(&mut self, start: Instant, now: Instant) {
+        self.due = now.max(start + self.probe.initial_delay);
+    }
+
     /// Makes the attempt that is due. Returns `true` for a success, and `false` at the failure threshold.
     pub(super) fn poll(&mut self, now: Instant, reply: Reply) -> Option<bool> {
         if now < self.due || reply == Reply::Silence && now < self.due + self.probe.timeout {

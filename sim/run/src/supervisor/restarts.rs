@@ -3,6 +3,9 @@
 use faultline_types::supervisor::{Platform, Timers};
 use faultline_types::time::{Instant, Span};
 
+/// Uptime after which the kubelet forgets a back-off (`HasExpiredFunc` in `kubelet.go`).
+const STABLE_UPTIME: Span = Span::from_secs(600);
+
 /// The starts of a node since a person or an operator last started it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Restarts {
@@ -19,7 +22,7 @@ impl Restarts {
         let delay = match self.last_delay {
             // The kubelet's first restart is immediate (`doBackOff`).
             None if is_kubelet => Span::ZERO,
-            Some(_) if is_kubelet && uptime > back_off.max * 2 => Span::ZERO,
+            Some(_) if is_kubelet && uptime > STABLE_UPTIME => Span::ZERO,
             None => back_off.initial,
             Some(last) => (last * 2).max(back_off.initial).min(back_off.max),
         };

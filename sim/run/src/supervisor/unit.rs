@@ -175,6 +175,9 @@ impl Unit {
                 (ProbeKind::Readiness, Some(false)) => self.ready_since = None,
                 (ProbeKind::Startup, Some(true)) => {
                     self.probers.remove(index);
+                    if let Some(readiness) = self.probers.iter_mut().find(|it| it.kind == ProbeKind::Readiness) {
+                        readiness.trigger(self.began, now);
+                    }
                     return;
                 }
                 (kind, Some(false)) => return self.terminate(kind, sim),

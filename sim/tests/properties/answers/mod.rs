@@ -14,6 +14,7 @@ mod phrases;
 mod probes;
 mod question;
 mod quiet;
+mod restarts;
 mod sizes;
 
 use std::collections::BTreeMap;
@@ -77,6 +78,21 @@ fn answers_about_probes_follow_from_their_timers() {
         ("conservation", conservation::check),
     ];
     fuzz(property_seeds(6, 32), probes::question, &properties);
+}
+
+#[test]
+fn checks_and_samples_agree_with_whole_runs_on_restarts() {
+    let properties: [Property; 3] = [
+        ("maintenance", restarts::check_maintenance),
+        ("samples", restarts::check_samples),
+        ("roll", restarts::check_roll),
+    ];
+    fuzz(property_seeds(3, 32), restarts::question, &properties);
+}
+
+#[test]
+fn no_broker_catches_up_faster_than_its_disk_or_its_copy_rate() {
+    fuzz(property_seeds(4, 32), sizes::outage, &[("return", sizes::check_return)]);
 }
 
 #[test]

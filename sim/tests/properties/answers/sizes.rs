@@ -102,6 +102,47 @@ pub(super) fn check_never(question: &Question, answer: &Answer) -> Checked {
     Ok(Outcome::Holds)
 }
 
+/// Returns the seconds for which a broker is stopped, and the key and value of the rate that limits its return.
+fn outage_limits(seed: u64) -> (u64, &'static str, u64) {
+    let random = &mut Random::new(seed, Purpose::Schedule, named("outage"));
+    (
+        random.within(60, 110),
+        *random.pick(&["disk.bandwidth", "start.copy_rate"]),
+        WRITES * random.pick(&[3, 6, 8, 12]) / 4,
+    )
+}
+
+pub(super) fn outage(seed: u64) -> Question {
+    let (seconds, key, rate) = outage_limits(seed);
+    let fault =
+        format!("schedule: {{faults: [{{at: 1s, for: {seconds}s, fault: stop, process: broker3, grace: 55s}}]}}");
+    let mut question = about("outage", seed, REPLICATED, &fault);
+    // Over a faster network, so small a backlog would reach the page cache before the limit applies.
+    question.options.push("--set=lan=15ms".to_owned());
+    question.options.extend(["--set=start.size=1MB".to_owned(), format!("--set={key}={rate}B/s")]);
+    question
+}
+
+pub(super) fn check_return(question: &Question, answer: &Answer) -> Checked {
+    let (seconds, _, rate) = outage_limits(question.seed);
+    ensure!(answer.has_effect("never-catches-up") == (rate < WRITES), "at {rate} bytes/s: {}", answer.headline());
+    if rate > WRITES {
+        let expected = seconds * WRITES / (rate - WRITES);
+        let taken = number(&answer.summary()["recovery_ns"]) / 1_000_000_000;
+        ensure!((expected * 2 / 3..=expected * 3 / 2).contains(&taken), "{taken} s instead of {expected} s");
+    }
+    Ok(Outcome::Holds)
+}
+
+#[test]
+fn a_copy_that_outlasts_the_run_gets_its_length_and_no_mark() {
+    let rest = "start: {partitions: {orders: {size: 1350GB, lag: {3: 1350GB}}}}\nschedule: {faults: []}";
+    let mut question = about("slow", 0, REPLICATED, rest);
+    question.options.push("--rate=1".to_owned());
+    let answer = question.measure().unwrap();
+    assert!(answer.headline().contains("  Nothing was lost, but broker3 needs about 5 h"), "{}", answer.headline());
+}
+
 fn has_fix(answer: &Answer, part: &str) -> bool {
     answer.of_type("fix").any(|fix| word(&fix["text"]).contains(part))
 }

@@ -8,9 +8,11 @@ use faultline_types::id::{TopicId, TopicPartition};
 use faultline_types::kafka::log_size::{RecoveryRates, unflushed};
 use faultline_types::kafka::start::Backlog;
 use faultline_types::observation::Observation;
+use faultline_types::opaque;
 use faultline_types::time::Span;
 
 use super::ReplicaManager;
+use super::fetcher::FetcherId;
 use super::partition::{Partition, Shared};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::messages::{Ctx, Timer};
@@ -21,6 +23,8 @@ const TICKS_PER_SECOND: u64 = 2;
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Backlogs {
     pub(super) left: ChunkedMap<TopicPartition, Backlog>,
+    /// The offset at which each replica must pause, because its disk or broker is slower than the simulated network.
+    pub(super) pause_at: ChunkedMap<TopicPartition, u64>,
     pub(super) recovery_rates: RecoveryRates,
     /// The `segment.bytes` of each log with a stated size. A restarted broker learns it only after its recovery.
     segment_bytes: ChunkedMap<TopicPartition, u32>,
@@ -53,6 +57,17 @@ impl Backlogs {
         }
         let segment = self.segment_bytes.get(&partition.id).unwrap_or(&shared.config.log_segment_bytes);
         unflushed(size, u64::from(*segment).saturating_sub(log.size()))
+    }
+
+    /// Returns the bytes that recovery reads of each of a directory's logs that the run does not simulate.
+    pub(super) fn other_logs(&self, shared: &Shared, dir: u8, from_the_start: bool) -> Vec<u64> {
+        let config = &shared.config;
+        let Some(logs) = opaque::logs(&config.other_logs, shared.broker) else { return Vec::new() };
+        if !self.has_begun {
+            return Vec::new();
+        }
+        let bytes = if from_the_start { logs.size } else { unflushed(logs.size, config.log_segment_bytes.into()) };
+        (u32::from(dir)..logs.count).step_by(config.log_dirs.paths().len()).map(|_| bytes).collect()
     }
 
     /// Remembers the segment size of a log whose broker is about to lose its configuration.
@@ -100,6 +115,21 @@ impl ReplicaManager {
             false => preset.behind.get(&self.shared.broker).copied(),
         });
         self.backlogs.set(ctx, id, backlog);
+    }
+
+    /// Leaves the replicas that have used up their share out of a thread's next fetches.
+    pub(super) fn pace_fetcher(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) {
+        if self.backlogs.pause_at.is_empty() {
+            return;
+        }
+        let Some(fetcher) = self.fetchers.get_mut(key) else { return };
+        let until = self.shared.wall.now(ctx) + Span::from_secs(1) / TICKS_PER_SECOND;
+        for (id, offset) in &self.backlogs.pause_at {
+            if fetcher.state(*id).is_some() && self.partitions.get(*id).is_some_and(|it| it.log.log_end() >= *offset) {
+                fetcher.delay(*id, until);
+            }
+        }
+        self.arm_backoff(ctx, key);
     }
 
     /// Schedules the next tick, if the scenario states any partition.

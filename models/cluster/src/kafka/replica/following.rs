@@ -66,6 +66,7 @@ impl ReplicaManager {
         }
         let epochs = if fetcher.rules.truncates_on_fetch { Vec::new() } else { self.maybe_truncate(ctx, key) };
         self.throttle_fetcher(ctx, key);
+        self.pace_fetcher(ctx, key);
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
         if !fetcher.has_work() {
             return;

@@ -173,10 +173,19 @@ impl ReplicaManager {
         for partition in self.partitions.values_mut().filter(|partition| partition.dir == dir) {
             let point = if from_the_start { 0 } else { checkpointed(points, partition.id) };
             partition.log.recover_producers(point);
-            let old = self.backlogs.bytes_to_recover(partition, &self.shared, Some(point).filter(|_| !from_the_start));
-            let old = old.min(MAX_OLD_BYTES - old_bytes);
+            let checkpoint = if from_the_start { None } else { Some(point) };
+            let old =
+                self.backlogs.bytes_to_recover(partition, &self.shared, checkpoint).min(MAX_OLD_BYTES - old_bytes);
             old_bytes += old;
             logs.push(partition.log.bytes_to_recover(point) + old);
+        }
+        // A new or replaced disk has no other logs either.
+        if !self.partitions.is_empty() {
+            for bytes in self.backlogs.other_logs(&self.shared, dir, from_the_start) {
+                let bytes = bytes.min(MAX_OLD_BYTES - old_bytes);
+                old_bytes += bytes;
+                logs.push(bytes);
+            }
         }
         logs.retain(|bytes| *bytes > 0);
 

@@ -93,6 +93,19 @@ pub fn receive(manager: &mut ReplicaManager, id: TopicPartition, bytes: u64) {
     }
 }
 
+/// Makes a follower pause once its log ends at `offset`, or with `None` lets it fetch freely.
+pub fn pause_at(manager: &mut ReplicaManager, id: TopicPartition, offset: Option<u64>) {
+    match offset {
+        Some(offset) => manager.backlogs.pause_at.insert(id, offset),
+        None => manager.backlogs.pause_at.remove(&id),
+    };
+}
+
+/// Returns whether a follower has yet to start its fetcher, because of data from before the run.
+pub fn is_held(manager: &ReplicaManager, id: TopicPartition) -> bool {
+    manager.backlogs.holds(id)
+}
+
 /// Counts the bytes of a backlog against the throttle of the leader that has sent them.
 pub fn send(manager: &mut ReplicaManager, id: TopicPartition, bytes: u64) {
     if manager.partitions.get(id).is_some_and(|partition| partition.throttled.as_leader) {

@@ -142,8 +142,9 @@ impl SizeLog {
             let follower = catch_up.typical.follower;
             // An observer stays outside the ISR.
             let is_awaited = |id: &TopicPartition| {
-                let known = state.partitions.get(id).filter(|_| state.preset.constraints(id.topic).is_none());
-                known.is_some_and(|it| it.replicas.contains(&follower) && !it.isr.contains(&follower))
+                let known = state.partitions.get(id);
+                state.preset.constraints(id.topic).is_none()
+                    && known.is_some_and(|it| it.replicas.contains(&follower) && !it.isr.contains(&follower))
             };
             catch_up.is_done = !catch_up.partitions.iter().any(is_awaited);
             catch_up.until = now;
@@ -184,7 +185,9 @@ impl SizeLog {
     /// Returns the work that keeps a broker's replica from serving.
     pub(super) fn work(state: &State, broker: ProcessId, partition: TopicPartition) -> Option<Work> {
         let log = &state.sizes;
-        if let Some(index) = log.open_recovery(broker).filter(|_| start::has_sizes(&state.scenario)) {
+        if let Some(index) = log.open_recovery(broker)
+            && start::has_sizes(&state.scenario)
+        {
             return Some(Work::Recovery(index));
         }
         let index = log.open_catch_up(broker)?;
@@ -255,6 +258,8 @@ pub struct SizeReport {
     pub paragraphs: Vec<String>,
     /// A clause for each broker that will never catch up.
     pub never: Vec<String>,
+    /// A clause for each broker that will catch up only after the run.
+    pub slow: Vec<String>,
     empty: ChunkedMap<Instant, EmptyRecovery>,
 }
 
@@ -280,9 +285,16 @@ impl SizeReport {
             catch_ups.iter().max_by_key(|it| it.until - it.began).filter(|it| it.until - it.began >= STALL * 2);
         self.paragraphs.extend(catch_up.map(|it| it.text(state)));
 
-        for copy in catch_ups.iter().filter_map(|it| it.latest).filter(|copy| copy.remaining.is_none()) {
+        for catch_up in catch_ups {
+            let Some(copy) = catch_up.latest else { continue };
             let (broker, partition) = (state.name(copy.follower), state.topics.partition(copy.partition));
-            self.never.push(format!("{broker} will never catch up with {partition} at this load"));
+            match copy.remaining {
+                None => self.never.push(format!("{broker} will never catch up with {partition} at this load")),
+                Some(remaining) => {
+                    let time = about(catch_up.until - catch_up.began + remaining);
+                    self.slow.push(format!("{broker} needs about {time} to catch up with {}", size(catch_up.bytes)));
+                }
+            }
         }
     }
 
@@ -313,7 +325,7 @@ impl SizeReport {
         let bytes = (recovery.rate / 1_000).saturating_mul((limit - stall.duration()).as_ms());
         Some(format!(
             "The logs are assumed to be empty. The stall would exceed {} if {} had to recover about {} of active \
-             segments, at an assumed {}/s.",
+             segments, at an assumed {}/s (--set start.size).",
             about(limit),
             recovery.broker,
             size(bytes),

@@ -2,7 +2,7 @@
 
 use faultline_scenario::topology::Disk;
 use faultline_scenario::{extras, start};
-use faultline_types::kafka::log_size::{CopyLimit, CopyProgress};
+use faultline_types::kafka::log_size::{CopyLimit, CopyProgress, time_for};
 use faultline_types::time::Span;
 
 use super::{CatchUp, Recovery, SizeLimit, Work};
@@ -48,7 +48,13 @@ impl Work {
         let Self::CatchUp(index) = self else {
             return "Raise num.recovery.threads.per.data.dir until the disk is the limit, or lower log.segment.bytes.";
         };
-        match state.sizes.catch_ups[index].slowest().limit {
+        let copy = state.sizes.catch_ups[index].slowest();
+        match copy.limit {
+            CopyLimit::Link | CopyLimit::LeaderDisk | CopyLimit::FollowerDisk | CopyLimit::CopyRate
+                if copy.remaining.is_none() =>
+            {
+                "Raise that limit above the rate of new writes, or write less until the broker has caught up."
+            }
             CopyLimit::LeaderThrottle | CopyLimit::FollowerThrottle => {
                 "Raise the throttle well above the rate of new writes, counting those to followers in sync."
             }
@@ -121,6 +127,10 @@ impl CatchUp {
                 _ => "",
             };
             text += &format!(" New writes alone need {}/s{counted}.", size(copy.load));
+        }
+        if copy.remaining.is_none() && copy.load > 0 {
+            let (doubled, time) = (size(copy.load * 2), about(time_for(self.left, copy.load)));
+            text += &format!(" At {doubled}/s, it would need {time} or more.");
         }
         text
     }

@@ -11,7 +11,8 @@ use crate::units::{show_rate_of_bytes, show_size};
 /// Prints the state of the current cluster, as far as it fits the cluster.
 pub(super) fn start(out: &mut Text, scenario: &Scenario) {
     let recovery_rate = crate::extras::recovery_rate(&scenario.cluster.kafka);
-    if start::of(scenario).is_none() && recovery_rate.is_none() {
+    let other_logs = crate::extras::other_logs(&scenario.cluster.kafka);
+    if start::of(scenario).is_none() && recovery_rate.is_none() && other_logs.is_empty() {
         return;
     }
     let state = start::fitted(scenario, start::of(scenario).cloned().unwrap_or_default());
@@ -29,6 +30,11 @@ pub(super) fn start(out: &mut Text, scenario: &Scenario) {
         if let Some(rate) = recovery_rate {
             out.field("recovery_rate", show_rate_of_bytes(rate));
         }
+        out.map("other_logs", |out| {
+            for (id, logs) in &other_logs {
+                out.field(id.to_string(), start::logs::show(*logs));
+            }
+        });
         out.map("groups", |out| {
             for (name, group) in &state.groups {
                 out.field(

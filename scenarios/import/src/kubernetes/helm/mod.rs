@@ -91,7 +91,10 @@ fn values(document: &Node) -> Option<(Chart, &Node)> {
             return Some((if is_confluents { Chart::Confluent } else { Chart::Incubator }, values));
         }
         let is_map = values.entries().iter().all(|(key, node)| key.name != "image" || node.scalar().is_none());
-        (is_map && (has(KAFKA_ONLY_VALUES) > 0 || has(TYPICAL_VALUES) > 1)).then_some((Chart::Bitnami, values))
+        let repository = values.get("image").and_then(|image| image.text("repository")).unwrap_or_default();
+        let has_image = ["bitnami/kafka", "bitnamilegacy/kafka"].iter().any(|name| repository.ends_with(name));
+        let is_kafka = has(KAFKA_ONLY_VALUES) > 0 || has(TYPICAL_VALUES) + usize::from(has_image) > 1;
+        if is_map && is_kafka { Some((Chart::Bitnami, values)) } else { None }
     })
 }
 

@@ -142,7 +142,7 @@ fn resource(
     let mut taken = BTreeSet::new();
     for (pool, sites) in pools.iter().zip(&mut sites) {
         let log_dirs = pool.log_dirs(fields, findings);
-        let timers = timers(document, spec, pool, fields);
+        let timers = timers(document, spec, pool, release.as_ref(), fields);
         for (id, site) in pool.take_ids(sites.len(), &mut taken).into_iter().zip(sites) {
             let machine = format!("{name}-{}-{id}", pool.name);
             let mut source = managed::node(place, machine, site, release.clone(), options.clone());
@@ -172,7 +172,13 @@ fn resource(
 }
 
 /// Reads the probes and the grace period of a pool's pods.
-fn timers(Document { file, node }: &Document<'_>, spec: &Node, pool: &Pool<'_>, fields: &Fields) -> Timers {
+fn timers(
+    Document { file, node }: &Document<'_>,
+    spec: &Node,
+    pool: &Pool<'_>,
+    release: Option<&Named>,
+    fields: &Fields,
+) -> Timers {
     let root = spec_path(node).join(".");
     let is_pool = |node: &Node| std::ptr::eq(node, pool.spec);
     let path = match fields.items(spec, &["nodePools"]).iter().position(is_pool) {
@@ -181,7 +187,7 @@ fn timers(Document { file, node }: &Document<'_>, spec: &Node, pool: &Pool<'_>, 
         None => "spec".to_owned(),
     };
     let kafka = Section::new(file, &root, spec, fields).child("kafka");
-    supervisor::strimzi::read(&kafka, &Section::new(pool.place.file, &path, pool.spec, fields), pool.is_broker)
+    supervisor::strimzi::read(&kafka, &Section::new(pool.place.file, &path, pool.spec, fields), pool.is_broker, release)
 }
 
 /// Returns one of the operator's annotations.

@@ -137,6 +137,8 @@ fn limit_of(expected: &FigureBound) -> Option<(Figure, u64)> {
         expect::Figure::ReadOutage => Figure::ReadOutageNs,
         expect::Figure::LostRecords => Figure::LostRecords,
         expect::Figure::LostCopies => Figure::LostCopies,
+        expect::Figure::CrashLoops => Figure::CrashLoops,
+        expect::Figure::CutShutdowns => Figure::CutShutdowns,
         expect::Figure::SkippedRecords => Figure::SkippedRecords,
         expect::Figure::Duplicates => Figure::Duplicates,
         expect::Figure::FailedSends => Figure::FailedSends,

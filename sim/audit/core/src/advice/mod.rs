@@ -5,7 +5,7 @@
 //! `search` reruns them, and a fix is a change that helped with several seeds.
 
 mod action;
-mod candidates;
+pub(crate) mod candidates;
 mod cluster;
 mod figure;
 mod goal;

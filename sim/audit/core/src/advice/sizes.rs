@@ -47,7 +47,10 @@ fn round_up(rate: u64) -> u64 {
 }
 
 pub(super) fn throttle_instruction(rate: u64) -> String {
-    format!("Raise the replication throttle of leaders and followers to {rate} bytes per second.")
+    format!(
+        "Raise the replication throttle of leaders and followers to {rate} bytes per second (--throttle, or \
+         leader.replication.throttled.rate and follower.replication.throttled.rate)."
+    )
 }
 
 /// Raises the throttles that a step sets to at least `rate`.

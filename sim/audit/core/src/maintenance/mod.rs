@@ -4,7 +4,7 @@
 //! their ISRs, and `timing` simulates a sample for the stall and the time to catch up.
 
 mod effect;
-mod sizes;
+pub(crate) mod sizes;
 mod stops;
 mod timing;
 

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use faultline_scenario::census::Census;
-use faultline_scenario::{Scenario, start};
+use faultline_analysis::timeline::{about, size};
+use faultline_scenario::start::logs::{ActiveSegments, recovery_limits, total};
+use faultline_scenario::supervisor::{own_key, probe_key, start_deadline};
+use faultline_scenario::{Scenario, extras, start};
 use faultline_types::id::BrokerId;
-use faultline_types::kafka::log_size::{RecoveryRates, unflushed};
 use faultline_types::socket::SocketBuffers;
 use faultline_types::time::Span;
 use serde::Serialize;
@@ -24,34 +25,36 @@ pub struct LogRecovery {
 }
 
 /// Returns a broker's recovery; `None` if the sizes of its logs are unknown.
-pub(super) fn recovery(scenario: &Scenario, census: &Census, id: BrokerId) -> Option<LogRecovery> {
+pub(crate) fn recovery(scenario: &Scenario, segments: &ActiveSegments, id: BrokerId) -> Option<LogRecovery> {
     let broker = scenario.cluster.kafka.broker(id)?;
-    let config = &broker.config;
-    let mut logs = Vec::new();
-    for topic in &census.topics {
-        let segment = topic.properties.get("segment.bytes").and_then(|value| value.parse().ok());
-        let segment = u64::from(segment.unwrap_or(config.log_segment_bytes));
-        if topic.placement.is_empty() {
-            // Without an assignment, any partition may have a replica on this broker.
-            let stated = start::of(scenario).and_then(|state| state.partitions.get(&topic.name));
-            logs.extend(stated.into_iter().flat_map(BTreeMap::values).map(|it| unflushed(it.size, segment)));
-        }
-        for partition in topic.placement.iter().filter(|partition| partition.replicas.contains(&id)) {
-            let size = partition.size.saturating_sub(partition.lag_of(id).unwrap_or(0));
-            logs.push(unflushed(size, segment));
-        }
+    let logs = segments.get(&id)?;
+    let (rates, threads) = recovery_limits(scenario, broker);
+    let bytes = total(logs);
+    if bytes == 0 {
+        return None;
     }
-
-    let disk = scenario.topology.hosts[usize::from(broker.host.0)].disk.bandwidth;
-    let rates = RecoveryRates { disk, thread: start::recovery_rate(scenario) };
-    let threads = config.num_recovery_threads_per_data_dir as usize * config.log_dirs.paths().len();
-    let bytes = logs.iter().sum();
-    (bytes > 0).then(|| LogRecovery {
+    Some(LogRecovery {
         bytes,
-        duration_ns: rates.time(&logs, threads),
-        disk_rate: disk,
+        duration_ns: rates.time(logs, threads),
+        disk_rate: rates.disk,
         thread_rate: rates.thread,
     })
+}
+
+/// Describes why a broker's log recovery outlasts a probe, if it does. The sample's empty logs do not show that.
+pub(super) fn crash_loop(scenario: &Scenario, segments: &ActiveSegments, broker: BrokerId) -> Option<String> {
+    let kafka = &scenario.cluster.kafka;
+    let recovery = recovery(scenario, segments, broker)?;
+    let needed = scenario.broker_restart_time().1 + recovery.duration_ns;
+    let deadline = start_deadline(kafka, broker).filter(|it| it.includes_recovery && it.time < needed)?;
+    Some(format!(
+        "it needs {} to start and to recover {} at an assumed {}/s per thread, and {} allows {}",
+        about(needed),
+        size(recovery.bytes),
+        size(recovery.thread_rate),
+        own_key(kafka, broker, probe_key(deadline.probe)),
+        about(deadline.time)
+    ))
 }
 
 /// Returns the most bytes per second that a broker's disk, links and fetchers let it copy from all other brokers.
@@ -66,8 +69,9 @@ pub(super) fn max_copy_rate(scenario: &Scenario, id: BrokerId) -> Option<u64> {
         let site = topology.site_name_of(leader.host);
         let ways = topology.path(leader.host, follower.host).zip(topology.path(follower.host, leader.host));
         // Only direct links between sites are known to be a limit.
-        let Some((out, back)) = ways.filter(|_| site != topology.site_name_of(follower.host)) else {
-            return Some(host.disk.bandwidth);
+        let (out, back) = match ways {
+            Some(ways) if site != topology.site_name_of(follower.host) => ways,
+            _ => return Some(host.disk.bandwidth),
         };
         let window = SocketBuffers::new(leader.config.socket_send_buffer_bytes, -1).window_to(receiver);
         let per_fetcher = u64::from(window) * 1_000_000_000 / (out.delay + back.delay).as_ns().max(1);
@@ -81,6 +85,7 @@ pub(super) fn max_copy_rate(scenario: &Scenario, id: BrokerId) -> Option<u64> {
 
 /// Removes the sizes of a sample's logs, so that its runs do not count a part of the recovery again.
 pub(super) fn empty_logs(sample: &mut Scenario) {
+    extras::set_other_logs(&mut sample.cluster.kafka, BTreeMap::new());
     let Some(mut state) = start::clear(sample) else { return };
     // A reassignment without a size would never end.
     for partition in state.partitions.values_mut().flat_map(BTreeMap::values_mut).filter(|it| it.moving_to.is_empty()) {

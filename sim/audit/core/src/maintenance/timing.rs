@@ -3,17 +3,20 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use faultline_analysis::timeline::about;
-use faultline_report::result::RunResult;
+use faultline_analysis::impact::CauseId;
+use faultline_analysis::timeline::{about, many, size};
 use faultline_report::result::answer::Status;
 use faultline_report::result::failure::stall_cause;
 use faultline_report::result::gates::Gates;
+use faultline_report::result::{RunResult, troubles};
 use faultline_report::steady::extend_warm_up;
 use faultline_run::run::Run;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::fault::{Fault, HostSelector};
 use faultline_scenario::schedule::{FOREVER, Planned, Schedule};
-use faultline_scenario::supervisor::{own_key, probe_key, start_deadline};
+use faultline_scenario::start::logs::Estimate::{Even, High, Low};
+use faultline_scenario::start::logs::{active_segments, write_rate};
+use faultline_scenario::supervisor::{Platform, timers};
 use faultline_scenario::{Scenario, start};
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::log_size;
@@ -58,6 +61,8 @@ pub struct Timing {
     pub log_recovery: Option<LogRecovery>,
     /// The highest measured rate at which the logs of a stopped broker grow, in bytes per second.
     pub write_rate: Option<u64>,
+    /// That rate under the scenario's workload, if its logs have sizes and nothing was measured.
+    pub simulated_write_rate: Option<u64>,
     /// The most bytes that a stopped broker lacks at its return: its present lag, and the writes that it misses.
     pub missed_bytes: u64,
     /// The further time in which it copies them while the writes continue; `None` if it cannot keep up.
@@ -70,6 +75,11 @@ pub struct Timing {
     pub steps_ns: Span,
     /// The first loss of records, violated invariant, missed gate or failed step.
     pub harm: Option<String>,
+    /// A sentence on a broker whose log recovery outlasts its probe.
+    pub crash_loop: Option<String>,
+    /// A reason why a broker may not return, which depends on unknown assignments or on assumed rates.
+    #[serde(skip)]
+    pub doubt: Option<String>,
 }
 
 impl Timing {
@@ -104,6 +114,9 @@ impl Timing {
             result.enforce(&limits);
             stalls.extend(result.impact.worst_stall().map(|stall| stall.duration()));
             timing.add(&result);
+            if timing.harm.is_none() {
+                timing.harm = supervised_harm(&simulated, &result, has_steps);
+            }
         }
         timing.stalled_runs = stalls.into_iter().filter(|stall| *stall * 2 >= timing.write_stall_ns).count();
 
@@ -148,22 +161,39 @@ impl Timing {
         let (deployment, census) = (scenario.deployment(), &subject.census);
         let stops = scenario.faults.iter().filter_map(|it| stops::stopped_by(it, &deployment, census.controller));
         let killed = Vec::from_iter(stops.filter(|down| down.is_abrupt).flat_map(|down| down.nodes));
-        if self.harm.is_none() {
-            let loops = |id: &BrokerId| crash_loop(scenario, *id, sizes::recovery(scenario, census, *id)?.duration_ns);
-            self.harm = killed.iter().find_map(loops);
+        if killed.is_empty() {
+            return;
         }
-        self.log_recovery =
-            killed.into_iter().filter_map(|id| sizes::recovery(scenario, census, id)).max_by_key(|it| it.duration_ns);
+
+        let [low, even, high] = [Low, Even, High].map(|estimate| active_segments(scenario, census, estimate));
+        for &id in &killed {
+            let Some(at_worst) = sizes::crash_loop(scenario, &high, id) else { continue };
+            let why = sizes::crash_loop(scenario, &even, id).unwrap_or(at_worst);
+            if sizes::crash_loop(scenario, &low, id).is_some() {
+                self.crash_loop.get_or_insert(format!("Broker {id} would enter a crash loop: {why}."));
+            } else {
+                self.doubt.get_or_insert(format!(
+                    "broker {id} may enter a crash loop, depending on which partitions it holds: perhaps {why}. State \
+                     the topics' assignments, or use --bootstrap-server."
+                ));
+            }
+        }
+        let recoveries = killed.into_iter().filter_map(|id| sizes::recovery(scenario, &even, id));
+        self.log_recovery = recoveries.max_by_key(|it| it.duration_ns);
     }
 
     /// Computes the time to copy what a broker misses. The runs' light load does not show it.
     fn add_copy(&mut self, scenario: &Scenario, subject: &Subject, targets: &BTreeSet<BrokerId>) {
         self.write_rate = targets.iter().filter_map(|id| subject.census.write_rates.get(id)).max().copied();
+        if !subject.census.reading.is_live && start::has_sizes(scenario) {
+            self.simulated_write_rate = targets.iter().map(|id| write_rate(scenario, *id)).max();
+        }
         self.throttle = targets.iter().filter_map(|id| subject.census.reading.throttles.get(id)).min().copied();
         let limits = targets.iter().filter_map(|id| sizes::max_copy_rate(scenario, *id));
-        self.copy_rate = limits.chain(self.throttle).fold(self.copy_rate, u64::min);
+        let write_rate = self.write_rate.or(self.simulated_write_rate).unwrap_or(0);
+        let own_rate = start::copy_rate_under(start::of(scenario).and_then(|state| state.copy_rate), write_rate);
+        self.copy_rate = limits.chain(self.throttle).fold(own_rate, u64::min);
 
-        let write_rate = self.write_rate.unwrap_or(0);
         let stops = scenario.faults.iter().filter(|planned| planned.fault.operation().is_none());
         let downtime =
             stops.map(|planned| stops::downtime(planned, scenario)).fold(scenario.broker_restart_time().1, Span::max);
@@ -175,19 +205,41 @@ impl Timing {
         self.missed_bytes = missed.saturating_add(targets.iter().map(lag).max().unwrap_or(0));
 
         self.copy_ns = log_size::catch_up(self.missed_bytes, self.copy_rate, write_rate);
+        if self.copy_ns.is_none() && self.throttle.is_none() {
+            self.doubt.get_or_insert(format!(
+                "the broker may never catch up, since it copies {}/s and its logs grow by {}/s. Write less, or check the \
+                 rates of its disk and links, and start.copy_rate.",
+                size(self.copy_rate),
+                size(write_rate)
+            ));
+        }
     }
 }
 
-/// Describes the crash loop of a broker whose log recovery outlasts a probe. The sample's empty logs do not show it.
-fn crash_loop(scenario: &Scenario, broker: BrokerId, recovery: Span) -> Option<String> {
-    let kafka = &scenario.cluster.kafka;
-    let needed = scenario.broker_restart_time().1 + recovery;
-    let deadline = start_deadline(kafka, broker).filter(|it| it.includes_recovery && it.time < needed)?;
+/// Describes a harm that the ISRs of today do not show. A platform may kill a broker, or stop one before the last is back.
+fn supervised_harm(simulated: &Scenario, result: &RunResult, has_steps: bool) -> Option<String> {
+    let kafka = &simulated.cluster.kafka;
+    let trouble = troubles(result).first().map(|trouble| trouble.cause.text.clone());
+    let is_hasty = |id| timers(kafka, id).is_some_and(|timers| timers.platform == Platform::StatefulSet);
+    if !has_steps || !kafka.brokers.iter().any(|broker| is_hasty(broker.id)) {
+        return trouble;
+    }
+
+    let has = |id| result.impact.causes.iter().any(|cause| cause.id == id);
+    let outage = match result.impact.replication.iter().find(|it| it.under_min_isr > 0) {
+        Some(it) => format!(
+            "the restarts left {} below min ISR for up to {}",
+            many(it.under_min_isr, "partition"),
+            about(it.under_min_isr_max)
+        ),
+        None if has(CauseId::NoReplica) || has(CauseId::NoIsrCandidate) => {
+            "the restarts took partitions offline".to_owned()
+        }
+        None => return trouble,
+    };
     Some(format!(
-        "broker {broker} enters a crash loop: it needs {} to start and recover its logs, and {} allows {}",
-        about(needed),
-        own_key(kafka, broker, probe_key(deadline.probe)),
-        about(deadline.time)
+        "{outage}. {}",
+        trouble.as_deref().unwrap_or("A StatefulSet waits for readiness, and not for the ISRs")
     ))
 }
 

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::census::Census;
+use faultline_scenario::start::logs::{self, Estimate};
 use faultline_scenario::swarm::load;
 use faultline_scenario::workload::Workload;
 use faultline_scenario::{Scenario, bootstrap, placement, start};
@@ -36,13 +37,14 @@ fn limit_rate(workload: &mut Workload) {
 }
 
 /// Returns a cluster under a [light load](light_load) with only a few brokers of each site and configuration; `None` if
-/// it has no more, or if the placement of its partitions is not known or depends on their state or on constraints.
+/// it has no more, if its logs have sizes,
+/// or if the placement of its partitions is not known or depends on their state or on constraints.
 pub fn with_fewer_brokers(light: &Scenario) -> Option<Scenario> {
     let mut topics = light.workload.named_topics.clone();
     if topics.is_empty() || topics.iter().any(|topic| topic.assignment.is_empty()) {
         return None;
     }
-    if start::is_degraded(light) || placement::is_mentioned(light) {
+    if start::is_degraded(light) || start::has_sizes(light) || placement::is_mentioned(light) {
         return None;
     }
 
@@ -113,5 +115,6 @@ fn classes(scenario: &Scenario, census: Census) -> Option<Scenario> {
     sample.configure_coordinators(&subject);
     let origins = sample.set_topics(&subject, &analysis, chosen, Numbering::Real);
     clients::select_topics(&mut sample.scenario, &subject, &origins);
+    logs::preserve(&mut sample.scenario, &logs::active_segments(&subject.scenario, &subject.census, Estimate::Even));
     Scenario::parse("", &sample.scenario.to_yaml()).ok()
 }

@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_analysis::released;
 use faultline_scenario::census::CensusTopic;
 use faultline_scenario::not_simulated::CONSTRAINTS;
+use faultline_scenario::start::logs::{self, Estimate};
 use faultline_scenario::workload::TopicSpec;
 use faultline_scenario::{Scenario, placement, start};
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
@@ -57,7 +58,15 @@ enum Numbering {
 impl Sample {
     /// Builds the sample of a cluster, in its current state.
     pub fn of(subject: &Subject, analysis: &Analysis) -> Self {
-        Self::around(subject, analysis, &BTreeSet::new())
+        let mut sample = Self::around(subject, analysis, &BTreeSet::new());
+        // The failure of one broker stands for that of any, so each gets the data of the fullest.
+        let real = logs::active_segments(&subject.scenario, &subject.census, Estimate::Even);
+        if let Some(fullest) = real.values().max_by_key(|own| logs::total(own)) {
+            let brokers = sample.scenario.cluster.kafka.brokers.iter();
+            let all = brokers.map(|broker| (broker.id, fullest.clone())).collect();
+            logs::preserve(&mut sample.scenario, &all);
+        }
+        sample
     }
 
     /// Like [`Self::of`], and keeps these brokers, with a representative of each role that they have in each class.

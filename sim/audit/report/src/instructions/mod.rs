@@ -138,6 +138,7 @@ pub(super) fn of(
     let (mut voters, mut brokers) = (Vec::new(), Vec::new());
     for change in changes {
         match change {
+            Change::Setting { key, .. } if key.starts_with("supervisor.") => writer.note(change.text(cluster)),
             Change::Setting { key, value } => writer.set(key, value),
             Change::TopicSetting { key: ASSIGNMENT | CONSTRAINTS, .. } => {}
             Change::TopicSetting { topics, key: FACTOR, value } => writer.set_declared_factor(topics, value),

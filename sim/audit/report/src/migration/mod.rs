@@ -51,6 +51,7 @@ impl Planned {
         cluster.sample = Sample::of(&moved, &simulated);
         // A migration starts only once today's problems, which are its blockers, are over.
         faultline_scenario::start::clear(&mut cluster.sample.scenario);
+        faultline_scenario::extras::set_other_logs(&mut cluster.sample.scenario.cluster.kafka, Default::default());
 
         let config = own.map(|quorum| quorum.config).unwrap_or_default();
         let rehearsal =

@@ -4,6 +4,9 @@ use faultline_analysis::timeline::many;
 use faultline_audit_core::sample::STAND_IN;
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::{self, FaultBudget, IsrRisks, has_eligible_replicas};
+use faultline_scenario::expect::Figure;
+use faultline_scenario::expect::impact::FigureBound;
+use faultline_scenario::supervisor::start_deadline;
 use faultline_scenario::swarm::Swarm;
 
 use crate::fuzz::own::Options;
@@ -22,6 +25,16 @@ pub fn limits(spec: &Spec, scenario: &Scenario) -> Vec<String> {
         if budget::has_steps(spec.configuration, spec.profile) {
             notices.push("each schedule has one incident among the steps, and no permanent loss".to_owned());
         }
+    }
+
+    let kafka = &scenario.cluster.kafka;
+    if kafka.brokers.iter().any(|broker| start_deadline(kafka, broker.id).is_some())
+        && options.fault_budget.is_none()
+        && FigureBound::all(scenario).iter().all(|bound| bound.figure != Figure::CrashLoops)
+    {
+        notices.push(
+            "a crash loop under the brokers' probes violates no invariant; --deny crash-loop fails on one".to_owned(),
+        );
     }
 
     if options.light_load {

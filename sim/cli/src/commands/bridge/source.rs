@@ -45,9 +45,12 @@ impl Source {
             return Self::of_replay(file, hosts);
         }
         let mut scenario = set.apply(input::scenario(what)?, invocation)?;
-        if start::is_stated(&scenario) {
+        if start::is_stated(&scenario) || start::has_sizes(&scenario) {
             output::print_stderr("warning: the scenario's `start` is left out; real hosts begin as they are");
-            scenario = scenario.in_each_cluster(|one| _ = start::clear(one));
+            scenario = scenario.in_each_cluster(|one| {
+                start::clear(one);
+                faultline_scenario::extras::set_other_logs(&mut one.cluster.kafka, Default::default());
+            });
         }
         let seed = seed.unwrap_or_else(|| defects::first_schedule(&scenario));
         Ok(Self { schedule: Schedule::draw(&scenario, seed), scenario, seed, recorded: None })

@@ -54,7 +54,7 @@ pub(super) fn check(
     };
 
     let several = || Failure::Input("--fault: the stops are in several clusters; check one at a time".to_owned());
-    let (id, scenario) = match maintenance::target(scenario) {
+    let (id, mut scenario) = match maintenance::target(scenario) {
         Some(target) => target,
         None if scenario.others.is_empty() => return Ok(None),
         None => return Err(several()),
@@ -70,6 +70,19 @@ pub(super) fn check(
     if invocation.jars.given().is_some() {
         let why = "the check before maintenance starts from a cluster's current state, which only the models can do";
         return Err(Failure::Input(format!("--kafka-jars: {why}")));
+    }
+
+    let mut load = args.flags.changes.of_workload(invocation);
+    // A real cluster's topics are checked as they are.
+    if source != Source::Scenario {
+        (load.topics, load.partitions) = (None, None);
+    }
+    let changes_topics = load.topics.is_some() || load.partitions.is_some();
+    if changes_topics || load.rate.is_some() {
+        load.apply(&mut scenario).map_err(Failure::Input)?;
+    }
+    if changes_topics {
+        census.topics = Census::of(&scenario).topics;
     }
 
     // An audit of some topics is useful, but a stop affects them all.
@@ -92,6 +105,9 @@ pub(super) fn check(
         Format::Text => write!(out, "{}", report.text(output.laws))?,
     }
     if output.format == Format::Text && !output.quiet {
+        if report.needs_run() && !output.laws {
+            writeln!(out, "\nAdd -v to see the run, and to search for a fix.")?;
+        }
         // With --verbose the run follows, and prints the remarks.
         // For a listing alone, they would describe invented zones and voters.
         let remarks =

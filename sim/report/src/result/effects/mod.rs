@@ -30,6 +30,7 @@ use faultline_analysis::impact::bounds::{blocked_times, has_mirrored, has_reads}
 use faultline_analysis::impact::consumption::Consumption;
 use faultline_analysis::impact::open::OpenOutages;
 use faultline_analysis::impact::parts::CauseTable;
+use faultline_analysis::impact::sizes::SizeReport;
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::{Impact, STALL, Stalled, by_producer, lost_copies};
 use faultline_analysis::timeline::mirrors::LATE;
@@ -46,7 +47,7 @@ use faultline_types::time::Span;
 use super::answer::MAX_PASSING_OUTAGE;
 use crate::result::{
     EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, NEVER_CATCHES_UP,
-    UNSAFE_STOP,
+    SLOW_CATCH_UP, UNSAFE_STOP,
 };
 use crate::text::numbers::percent;
 
@@ -98,11 +99,16 @@ pub(crate) fn add_lasting_harm(open: OpenOutages, deleted: u64, findings: &mut V
     }
 }
 
-/// Adds the brokers that will never catch up, ahead of the findings that follow from that.
-pub(crate) fn add_endless_copies(clauses: &[String], findings: &mut Vec<Finding>) {
+/// Adds the brokers that have not caught up, ahead of the findings that follow from that.
+pub(crate) fn add_unfinished_copies(sizes: &SizeReport, finished: &Finished, findings: &mut Vec<Finding>) {
     let follows = |it: &Finding| matches!(it.kind, Kind::FailedStep | Kind::NotRecovered | Kind::OpenReassignments);
     let at = findings.iter().position(follows).unwrap_or(findings.len());
-    findings.splice(at..at, clauses.iter().map(|clause| Finding::new(NEVER_CATCHES_UP, clause)));
+    findings.splice(at..at, sizes.never.iter().map(|clause| Finding::new(NEVER_CATCHES_UP, clause)));
+
+    if sizes.never.is_empty() && !sizes.slow.is_empty() && waived::awaits_only_copies(finished) {
+        findings.splice(at..at, sizes.slow.iter().map(|clause| Finding::new(SLOW_CATCH_UP, clause)));
+        findings.retain(|finding| finding.kind != Kind::NotRecovered);
+    }
 }
 
 /// Returns the finding that the check before maintenance calls UNSAFE, if a producer met it.

@@ -7,6 +7,7 @@ use faultline_analysis::impact::{Cause, CauseId};
 use faultline_analysis::timeline::about;
 
 use super::names;
+use crate::result::answer::Status;
 use crate::result::{CRASH_LOOP, Finding, Kind, SHUTDOWN_CUT_SHORT};
 
 /// Adds the findings. `troubles` has the endless ones first.
@@ -24,6 +25,13 @@ pub(crate) fn add_findings(troubles: &[Trouble], findings: &mut Vec<Finding>) {
             (false, true) => format!("{who} in an endless crash loop"),
             (false, false) => format!("{who} in a crash loop for {} starts", first.failed_starts),
         };
+        // An unmet expectation outranks this finding in the headline, although it only follows from it.
+        if first.is_endless
+            && let Some(unmet) =
+                findings.iter_mut().find(|it| it.kind == Kind::Expectation && it.status == Status::Fail)
+        {
+            unmet.text = format!("{text}; {}", unmet.text);
+        }
         // Failed steps and outages follow from an endless loop, and only a loss is graver.
         let after_losses = findings.iter().rposition(|it| matches!(it.kind, Kind::LostRecords | Kind::SkippedRecords));
         let index = if first.is_endless { after_losses.map_or(0, |index| index + 1) } else { findings.len() };

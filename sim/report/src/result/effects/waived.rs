@@ -36,6 +36,15 @@ fn reasons(report: &InvariantReport) -> impl Iterator<Item = &str> {
     permits(report).map(|(_, reason)| reason)
 }
 
+/// Returns whether replicas that are catching up explain every unmet liveness condition.
+pub(super) fn awaits_only_copies(finished: &Finished) -> bool {
+    let mut unmet = finished.judgement.reports.iter().filter(|report| released::unmet(report).is_some());
+    finished.judgement.is_clean()
+        && !finished.judgement.ended_early
+        && stuck_mirror(finished).is_none()
+        && unmet.all(|report| reasons(report).eq([Permit::Throttled.reason()]))
+}
+
 /// Names the first mirror that did not catch up.
 pub(super) fn stuck_mirror(finished: &Finished) -> Option<String> {
     let mirror =

@@ -3,6 +3,7 @@
 
 mod mirrors;
 mod probes;
+pub mod sizes;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -289,6 +290,7 @@ impl<'a> Summary<'a> {
     /// Formats the first fix, or the checks of a run that needs none, and the real clients of a session.
     pub fn closing(&self, result: &RunResult) -> String {
         let mut out = String::new();
+        rows(&mut out, "Left out", sizes::left_out(self.plan));
         if result.status() == Status::Pass {
             rows(&mut out, "Checks", details::checks(&self.finished.judgement));
         }
@@ -300,6 +302,10 @@ impl<'a> Summary<'a> {
                 result.causes.iter().any(|other| other.id == CauseId::KnownDefect && other.fix.as_ref() == Some(fix))
             };
             fixes.retain(|fix| cause.fix.as_ref() == Some(fix) || result.fixes.contains(fix) || is_of_bug(fix));
+        }
+        // A longer grace period prevents the log recovery that untested advice would only shorten.
+        if has(result, crate::result::SHUTDOWN_CUT_SHORT) && result.bugs.is_empty() && !result.fixes.is_empty() {
+            fixes.retain(|fix| result.fixes.contains(fix));
         }
         // The standby is the remedy for the loss of a cluster, and it worked.
         if self.completed_failover(result).is_some() {
@@ -335,6 +341,9 @@ impl<'a> Summary<'a> {
         }
         if let Some(margin) = probes::margin(self.plan).filter(|_| !has(result, CRASH_LOOP)) {
             let _ = writeln!(out, "probes     {margin}");
+        }
+        if let Some(text) = probes::manual_restart(self.plan) {
+            let _ = writeln!(out, "restart    {text}");
         }
         for gap in &result.not_simulated {
             let _ = writeln!(out, "limit      not simulated: {gap}");

@@ -31,6 +31,8 @@ pub(super) struct Wait {
 enum Until {
     /// The pod has been ready for `minReadySeconds`.
     Available,
+    /// The other pods of its StatefulSet are available (`updateStatefulSet`).
+    PeersAvailable,
     /// No partition needs the broker for its min ISR (`KafkaAvailability.canRoll`).
     SpareReplica,
     /// The quorum does not need the controller for its majority.
@@ -44,13 +46,15 @@ fn platform(roll: &Roll, node: BrokerId, scenario: &Scenario) -> Option<Platform
     if has_procedure && roll.until == Roll::default().until { Some(platform) } else { None }
 }
 
-/// Puts the nodes in the platform's order. Dedicated controllers stay first.
+/// Puts the nodes in the platform's order. Dedicated controllers stay first, and Strimzi counts combined nodes too.
 pub(super) fn sort(nodes: &mut [BrokerId], roll: &Roll, active: Option<BrokerId>, scenario: &Scenario) {
     nodes.sort_by_key(|&node| {
         let platform = platform(roll, node, scenario);
         let is_deferred = platform == Some(Platform::Strimzi) && Some(node) == active;
         let ordinal = if platform == Some(Platform::StatefulSet) { Some(node) } else { None };
-        (scenario.cluster.kafka.broker(node).is_some(), is_deferred, Reverse(ordinal))
+        let kafka = &scenario.cluster.kafka;
+        let is_first = kafka.broker(node).is_none() || platform == Some(Platform::Strimzi) && kafka.is_controller(node);
+        (!is_first, is_deferred, Reverse(ordinal))
     });
 }
 
@@ -66,6 +70,8 @@ pub(super) fn with_waits(restart: &[Action], roll: &Roll, node: BrokerId, scenar
         if kafka.broker(node).is_some() {
             actions.push(wait(Until::SpareReplica));
         }
+    } else {
+        actions.push(wait(Until::PeersAvailable));
     }
     actions.extend_from_slice(restart);
     actions.push(wait(Until::Available));
@@ -87,6 +93,13 @@ impl Injector {
             Until::Available if sim.now() == progress.since => return Ok(Some(POLL_INTERVAL)),
             Until::Available if self.supervisors.is_available(nodes.processes(node, cluster)[0], sim.now()) => None,
             Until::Available => Some(format!("node {node} is not ready")),
+            Until::PeersAvailable => {
+                let is_unready =
+                    |peer: &BrokerId| !self.supervisors.is_available(nodes.processes(*peer, cluster)[0], sim.now());
+                let unready = peers(node, cluster).into_iter().find(is_unready);
+                unready
+                    .map(|peer| format!("the StatefulSet does not restart node {node} while node {peer} is not ready"))
+            }
             Until::SpareVoter => needed_voter(node, cluster, sim),
             Until::SpareReplica => match call(|admin| admin.submit(AdminRequest::Describe), progress, cluster, sim) {
                 Some(response) => needed_replica(node, &response, &cluster.scenario),
@@ -101,6 +114,21 @@ impl Injector {
             None => Ok(None),
         }
     }
+}
+
+/// Returns the pods that must be available before a StatefulSet restarts `node`. Nodes with equal roles form one set.
+fn peers(node: BrokerId, cluster: &Member) -> Vec<BrokerId> {
+    let kafka = &cluster.scenario.cluster.kafka;
+    let roles = |id| (kafka.broker(id).is_some(), kafka.is_controller(id));
+    let is_parallel = timers(kafka, node).is_some_and(|timers| timers.is_parallel);
+    let initial = kafka.quorum.as_ref().and_then(|quorum| quorum.initial.as_ref());
+
+    let mut peers = Vec::from_iter(kafka.initial_brokers().map(|broker| broker.id));
+    peers.extend(
+        cluster.deployment.controllers().map(|(id, _)| id).filter(|id| initial.is_none_or(|all| all.contains(id))),
+    );
+    peers.retain(|peer| roles(*peer) == roles(node) && (*peer > node || !is_parallel));
+    peers
 }
 
 fn needed_voter(node: BrokerId, cluster: &Member, sim: &Simulation<Node>) -> Option<String> {

@@ -2,7 +2,7 @@
 //! can set. Only a rerun shows whether one does.
 
 mod mirror_maker;
-mod supervisor;
+pub(crate) mod supervisor;
 
 use std::collections::BTreeSet;
 

@@ -4,6 +4,7 @@ use faultline_analysis::impact::supervisor::{Ending, Trouble};
 use faultline_analysis::impact::{Cause, CauseId};
 use faultline_report::result::{RunResult, troubles};
 use faultline_scenario::Scenario;
+use faultline_scenario::start::logs::{Estimate, active_segments};
 use faultline_scenario::supervisor::{self, Platform, ProbeKind, Timers, own_key, setting_key};
 use faultline_types::id::BrokerId;
 use faultline_types::supervisor::Stage;
@@ -12,6 +13,8 @@ use faultline_types::time::Span;
 use super::{Candidate, contributes_to};
 use crate::advice::figure::Figure;
 use crate::advice::setting::{Setting, merged};
+use crate::maintenance::sizes::recovery;
+use crate::subject::Subject;
 
 /// Time for a restarted broker to register and to rejoin the ISRs.
 const REJOIN: Span = Span::from_secs(30);
@@ -30,7 +33,10 @@ pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec
         let is_relevant = match figure {
             Figure::CutShutdowns => trouble.is_cut_short(),
             Figure::CrashLoops | Figure::NotRecovered => !trouble.is_cut_short(),
-            Figure::WriteOutageNs | Figure::ReadOutageNs | Figure::UnavailablePpm => trouble.is_endless,
+            // A shutdown that was cut short prolongs an outage by the log recovery that follows.
+            Figure::WriteOutageNs | Figure::ReadOutageNs | Figure::UnavailablePpm | Figure::FailedSends => {
+                trouble.is_endless || trouble.is_cut_short()
+            }
             _ => false,
         };
         if is_relevant && let Some(node) = Node::new(&scenario.seen_from(trouble.cause.cluster), trouble.node) {
@@ -52,7 +58,44 @@ pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec
 fn slower_roll(scenario: &Scenario) -> Option<Setting> {
     let node = Node::new(scenario, scenario.cluster.kafka.brokers.first()?.id)?;
     let wait = (scenario.broker_restart_time().1 + REJOIN).max(node.timers.min_ready * 2);
-    (node.timers.platform == Platform::StatefulSet).then(|| node.time("min_ready", wait, "a roll takes longer"))
+    if node.timers.platform != Platform::StatefulSet {
+        return None;
+    }
+    let mut setting = node.time("min_ready", wait, "a roll takes longer");
+    if node.timers.is_parallel {
+        setting.phrase += " (with podManagementPolicy: Parallel, this needs Kubernetes 1.34)";
+    }
+    Some(setting)
+}
+
+/// Returns the key and value with which the probes allow for the slowest broker's log recovery, if they do not yet.
+pub(crate) fn longer_start(subject: &Subject) -> Option<(&'static str, String)> {
+    let scenario = &subject.scenario;
+    let segments = active_segments(scenario, &subject.census, Estimate::Even);
+    let brokers = scenario.cluster.kafka.initial_brokers().map(|broker| broker.id);
+    let (time, id) = brokers.map(|id| (recovery(scenario, &segments, id).map(|it| it.duration_ns), id)).max()?;
+    let deadline = supervisor::start_deadline(&scenario.cluster.kafka, id)?;
+    let needed = scenario.broker_restart_time().1
+        + if deadline.includes_recovery { time.unwrap_or_default() } else { Span::ZERO };
+    if needed < deadline.time {
+        return None;
+    }
+
+    let setting = Node::new(scenario, id)?.allow_start(deadline.probe, (needed + REJOIN) * 2);
+    let keys =
+        ["supervisor.brokers.liveness_probe.initial_delay", "supervisor.brokers.startup_probe.failure_threshold"];
+    Some((keys.into_iter().find(|key| setting.key.ends_with(key))?, setting.value))
+}
+
+/// Words a result of [`longer_start`] in the keys of the user's file; `None` for any other setting.
+pub(crate) fn phrase(scenario: &Scenario, key: &str, value: &str) -> Option<String> {
+    let key = key.strip_prefix("supervisor.brokers.")?;
+    let node = scenario.cluster.kafka.brokers.iter().rev().find_map(|broker| Node::new(scenario, broker.id))?;
+    let setting = match value.strip_suffix('s') {
+        Some(seconds) => node.setting(key, seconds, "s", LATE_RESTART),
+        None => node.startup_threshold(value),
+    };
+    Some(setting.phrase)
 }
 
 /// A node with timers, in the scenario as seen from its cluster.
@@ -108,10 +151,21 @@ impl<'a> Node<'a> {
 
         let period = startup.map_or(Span::from_secs(10), |probe| probe.period);
         let threshold = time.as_ms().div_ceil(period.as_ms().max(1)).next_multiple_of(5).to_string();
-        let mut setting = self.setting("startup_probe.failure_threshold", &threshold, "", LATE_RESTART);
+        self.startup_threshold(&threshold)
+    }
+
+    fn startup_threshold(&self, threshold: &str) -> Setting {
+        let Timers { keys, startup, .. } = self.timers;
+        let mut setting = self.setting("startup_probe.failure_threshold", threshold, "", LATE_RESTART);
         if startup.is_none() {
             if let Some(switch) = keys.get("startup_probe.enabled") {
                 setting.phrase = format!("{switch}=true and {}", setting.phrase);
+            } else if let (Some(startup), Some(liveness)) = (keys.get("startup_probe"), keys.get("liveness_probe")) {
+                // Kubernetes rejects a probe without a handler.
+                setting.phrase = format!(
+                    "{startup} to a copy of {liveness}, with failureThreshold={threshold} and periodSeconds=10"
+                );
+                return setting;
             }
             setting.phrase += ", for a start-up probe that makes the liveness probe's check every 10 s";
         }
