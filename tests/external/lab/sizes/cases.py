@@ -44,25 +44,25 @@ RECOVERY_PILOT = Case("pilot-recovery", "recover", 2, 750 * MB)
 COPY_PILOT = Case("pilot-copy", "move", 2, 750 * MB)
 
 CASES = [
-    Case("recover-1-thread", "recover", 8, 500 * MB),
-    Case("recover-4-threads", "recover", 8, 500 * MB, threads=4),
+    Case("recover-1-thread", "recover", 10, 350 * MB),
+    Case("recover-4-threads", "recover", 6, 700 * MB, threads=4),
     Case(
-        "recover-small-batches", "recover", 12, 200 * MB, threads=2, record_bytes=16_000
+        "recover-small-batches", "recover", 16, 180 * MB, threads=2, record_bytes=16_000
     ),
-    Case("recover-rolled-segments", "recover", 4, 900 * MB, segment_bytes=600 * MB),
-    Case("move", "move", 6, 500 * MB),
-    Case("return-load", "return", 6, 500 * MB, load=20 * MB),
-    Case("move-throttle", "move", 4, 500 * MB, throttle=50 * MB),
-    Case("move-throttle-load", "move", 4, 300 * MB, throttle=50 * MB, load=20 * MB),
+    Case("recover-rolled-segments", "recover", 5, 750 * MB, segment_bytes=500 * MB),
+    Case("move", "move", 8, 450 * MB),
+    Case("return-load", "return", 4, 600 * MB, load=15 * MB),
+    Case("move-throttle", "move", 3, 700 * MB, throttle=70 * MB),
+    Case("move-throttle-load", "move", 3, 400 * MB, throttle=40 * MB, load=10 * MB),
     Case(
-        "move-throttle-below-load", "move", 2, 500 * MB, throttle=10 * MB, load=15 * MB
+        "move-throttle-below-load", "move", 2, 500 * MB, throttle=12 * MB, load=16 * MB
     ),
     Case(
         "move-throttle-shared",
         "move",
         2,
         500 * MB,
-        throttle=24 * MB,
+        throttle=27 * MB,
         load=15 * MB,
         has_follower=True,
     ),
