@@ -223,6 +223,8 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "single-voter-commits-early",
     "quorum-on-wall-clock",
     "stale-elr-index",
+    "expiry-retry-ends-session",
+    "offsets-read-too-early",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

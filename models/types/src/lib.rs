@@ -9,6 +9,7 @@ pub mod by_conn;
 pub mod chunked_map;
 pub mod chunked_set;
 pub mod defect;
+pub mod draw;
 pub mod fingerprint;
 pub mod guest;
 pub mod id;

@@ -84,13 +84,14 @@ pub struct OptionInfo {
 
 /// Declares a configuration type: one field per option, with real name, default and allowed range.
 ///
-/// `field: Type = default, "real.name" [range];` where the range is optional and is any `RangeInclusive` or `RangeFrom`
-/// pattern over the field's type. Fields in a final `beside` block are not options, and have their type's default.
+/// `field: Type = default, "real.name" [in range] => draw;` where the range is any `RangeInclusive` or `RangeFrom` over
+/// the field's type, and `draw` is a [`Draw`](crate::draw::Draw).
+/// Fields in a final `beside` block are not options, and have their type's default.
 macro_rules! options {
     (
         $(#[$doc:meta])*
         pub struct $name:ident {
-            $( $(#[$field_doc:meta])* $field:ident : $ty:ty = $default:expr, $real:literal $(in $range:expr)? ; )*
+            $( $(#[$field_doc:meta])* $field:ident : $ty:ty = $default:expr, $real:literal $(in $range:expr)? => $draw:expr; )*
         }
         $(beside { $( $(#[$other_doc:meta])* $other:ident : $other_ty:ty; )* })?
     ) => {
@@ -106,6 +107,18 @@ macro_rules! options {
         impl Default for $name {
             fn default() -> Self {
                 Self { $( $field: $default, )* $($( $other: Default::default(), )*)? }
+            }
+        }
+
+        impl $crate::draw::Table for $name {
+            const DRAWS: &'static [(&'static str, $crate::draw::Draw)] = &[$( ($real, $draw), )*];
+
+            fn assign(&mut self, name: &str, value: &str) -> Result<(), $crate::options::OptionError> {
+                self.set(name, value)
+            }
+
+            fn current(&self) -> Vec<(&'static str, String)> {
+                self.values()
             }
         }
 

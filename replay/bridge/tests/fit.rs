@@ -86,15 +86,17 @@ fn nearly_all_generated_schedules_plan_whole_and_stay_valid() {
     let scenario = scenario.expect("it is valid");
     let inventory = Inventory::parse("h.yaml", &draft(&scenario, Transport::Ssh)).expect("a draft is valid");
     let swarm = Swarm { base: scenario, profile: Profile::Everything, configuration: Configuration::Kept };
-    let mut whole = 0;
+    let mut refusals = Vec::new();
     for seed in 0..50 {
         let case = swarm.case(seed);
         let (fitted, plan) = planned(&case.schedule.written_into(&case.scenario), seed, &inventory);
         let applied = plan::as_applied(&fitted.schedule, &plan).written_into(&fitted.scenario);
         assert!(Scenario::parse("s.yaml", &applied.to_yaml()).is_ok(), "{seed}: {}", applied.to_yaml());
-        whole += usize::from(plan.refused.is_empty());
+        if !plan.refused.is_empty() {
+            refusals.push(plan.refused);
+        }
     }
-    assert!(whole >= 48, "{whole}");
+    assert!(refusals.len() <= 2, "{refusals:#?}");
 }
 
 #[test]

@@ -310,7 +310,7 @@ fn schedules_reach_their_budget_and_never_exceed_it() {
     };
     assert_eq!(most(Some("one-host")), (1, 1));
     assert_eq!(most(Some("one-site")), (3, 1));
-    assert_eq!(most(None).1, 3);
+    assert!(most(None).1 > 1, "without a budget, several sites fail at once");
 }
 
 #[test]

@@ -23,8 +23,6 @@ workload:
   consumers: []
 ";
 
-const FUZZ: &str = "fuzz zookeeper-to-kraft --generate-configuration --profile migration --kafka-version fixed \
-                    --zookeeper-version fixed";
 const AUDIT: &str = "audit --migration cluster.yaml --seeds 1 --goal-only --rate 2";
 
 #[track_caller]
@@ -276,11 +274,6 @@ schedule:
     assert!(!printed.contains("until its request timed out"), "{printed}");
 }
 
-/// Returns the migration that a campaign generates for a seed.
-fn generated(seed: u64) -> String {
-    sim(&format!("{FUZZ} --seeds {seed}..{} --show", seed + 1), 0)
-}
-
 #[track_caller]
 fn run(scenario: &str, flags: &str, status: i32) -> String {
     let dir = test_dir();
@@ -303,17 +296,18 @@ fn position_of_copy(observation: &Value) -> Option<usize> {
 fn a_deposed_controllers_request_may_arrive_after_the_copy() {
     // The brokers have the ids below those of the KRaft controllers.
     let is_late = |what: &Value| what["kind"] == "control_request" && what["controller"].as_u64() < Some(100);
-    let observations = after_the_copy(&generated(1294), "--seed 1294 --start-up-seed 180");
+    let observations =
+        after_the_copy(include_str!("../data/runs/request-after-copy.yaml"), "--seed 1294 --start-up-seed 180");
     assert!(observations.iter().any(|what| is_late(what) && what["applied"] == true));
 }
 
 #[test]
 fn a_late_full_request_does_harm_only_with_its_known_bug() {
-    sim(&format!("{FUZZ} --seeds 4055..4056"), 0);
-    assert_contains(
-        &sim(&format!("{FUZZ} --seeds 4055..4056 --defect late-update-metadata"), 1),
-        &["L-METADATA-CONVERGES"],
-    );
+    let scenario = include_str!("../data/runs/late-full-request.yaml");
+    let seeds = "--seed 4055 --start-up-seed 506";
+    run(scenario, seeds, 0);
+    let with_bug = scenario.replace("  kafka:\n", "  kafka:\n    defects: [late-update-metadata]\n");
+    assert_contains(&run(&with_bug, &format!("{seeds} -v"), 1), &["L-METADATA-CONVERGES"]);
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn a_split_brain_is_found_shrunk_and_explained() {
     assert_verdict(&campaign, "FAIL");
 
     let shrunk = terminal.run(&format!("{} --runs 10", printed_command(&campaign, "sim shrink")), 0);
-    assert_eq!(Vec::from_iter(line_with(&shrunk, &["faults  "]).split_whitespace()), ["faults", "2", "1"]);
+    assert_eq!(Vec::from_iter(line_with(&shrunk, &["faults  "]).split_whitespace()), ["faults", "3", "1"]);
     assert_contains(&terminal.follow(&shrunk, "sim run", 1), &["controllers were active"]);
 
     let replay = terminal.follow(&shrunk, "sim replay", 1);

@@ -184,6 +184,8 @@ fn the_way_a_broker_is_cut_off_decides_whether_it_loses_its_session() {
         ("for: 30s, fault: dns, host: k1, name: z1, answer: stale", false),
         ("for: 30s, fault: loss, from: k1, to: z1, percent: 100%, correlation: 5%", true),
         ("for: 30s, fault: corrupt, from: k1, to: z1, percent: 100%", true),
+        ("for: 30s, fault: flow-delay, from: k1, to: z1, flows: 100%, delay: 25s", true),
+        ("for: 30s, fault: flow-delay, from: k1, to: z1, flows: 0.0001%, delay: 25s", false),
         ("for: 30s, fault: flow-loss, from: k1, to: z1, flows: 100%", true),
         ("for: 30s, fault: flow-loss, from: k1, to: z1, flows: 0.0001%", false),
         ("for: 30s, fault: slot, from: k1, to: z1, min: 100ms", false),

@@ -263,6 +263,10 @@ impl InvariantChecker {
             Observation::ZkRole { role, epoch, last_zxid } => {
                 let Some(server) = self.seen.roster.server(process) else { return };
                 self.on_zk_leader_elected(*role, *epoch, *last_zxid, at, process);
+                // Before it serves, a new leader commits the proposals that it inherits, however old they are.
+                if matches!(role, ZkRole::Synchronizing | ZkRole::Leading) {
+                    self.isr_members.on_zk_leader(at);
+                }
                 if *role == ZkRole::Leading {
                     leader_completeness::on_established(
                         *epoch,
@@ -279,7 +283,6 @@ impl InvariantChecker {
                     self.service.on_reaction(at);
                 }
                 if *role == ZkRole::Leading {
-                    self.isr_members.on_zk_leader(at);
                     let name = self.seen.roster.process_name(process);
                     self.on_election(Subject::Quorum, || format!("ZooKeeper server {name}"), at, process);
                 }

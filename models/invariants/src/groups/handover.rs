@@ -82,6 +82,10 @@ impl Handover {
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) {
+        // KIP-848 assigns by topic id, which observations lack. The previous owner may hold the deleted topic's partition.
+        if rebalancing == Rebalancing::Consumer && views.roster.incarnations(partition).count() > 1 {
+            return;
+        }
         check_log.record_checks(Invariant::Handover, 1);
         // A delayed JoinGroup from a closed connection can take a classic member through a rebalance without its
         // knowledge. The new generation then fences it, like a member that was removed.

@@ -91,7 +91,10 @@ impl Sticky {
         // With KIP-848, every change has its own epoch.
         let has_changed = group_info.rebalancing == Rebalancing::Cooperative
             && self.groups.get(group).is_none_or(|known| known.changed_in >= revoked_in);
-        if regained_in == revoked_in + 1 && !has_changed {
+        // KIP-848 assigns by topic id, so a partition of a re-created topic is another one with the same name.
+        let is_namesake =
+            group_info.rebalancing == Rebalancing::Consumer && views.roster.incarnations(partition).count() > 1;
+        if regained_in == revoked_in + 1 && !has_changed && !is_namesake {
             check_log.record_violation(Invariant::Sticky, None, views.at, views.process, || {
                 let what =
                     format!("group {group}: {} revoked {partition} and got it back in the same rebalance", views.who());

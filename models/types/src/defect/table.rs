@@ -986,4 +986,14 @@ defects! {
     StaleElrIndex = "X44", "stale-elr-index", Kafka {
         ticket: "ReplicationControlManager.removeTopicElrs, no ticket found", invariants: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER", "L-NO-CHURN", "L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "never", since: "4.0.0",
     }
+    /// No ticket, KRaft mode: if the write that expires a KIP-848 member times out, its retry replaces the timer of the
+    /// member's new session, and expires it again. Faultline's fix: the new timer stays.
+    ExpiryRetryEndsSession = "X45", "expiry-retry-ends-session", Kafka {
+        ticket: "CoordinatorTimer.schedule, no ticket found", invariants: ["G-MEMBER-FENCING-CORRECT"], fixed_in: "never", since: "4.0.0",
+    }
+    /// No ticket, KRaft mode: a new coordinator answers an OffsetFetch without `RequireStable` as of its high watermark,
+    /// which may precede acknowledged commits. Faultline's fix: it answers from the whole loaded log, as before 4.0.
+    OffsetsReadTooEarly = "X46", "offsets-read-too-early", Kafka {
+        ticket: "CoordinatorRuntime.scheduleReadOperation, no ticket found", invariants: ["G-COMMIT-DURABLE"], fixed_in: "never", since: "4.0.0",
+    }
 }

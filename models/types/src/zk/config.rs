@@ -1,5 +1,7 @@
 //! The `zoo.cfg` settings and system properties that matter during a network partition.
 
+use crate::draw::Draw::{Always, Between, Coupled};
+use crate::draw::{HARMFUL, SUPERSEDED};
 use crate::options::{OptionValue, options};
 use crate::random::Random;
 use crate::time::Span;
@@ -10,33 +12,36 @@ options! {
     /// `QuorumPeerConfig`, but 2000 in the sample file that most deployments start from).
     pub struct ZooKeeperConfig {
         /// Length of a tick, which is the unit of `initLimit`, `syncLimit` and session expiry.
-        tick_time: u32 = 2000, "tickTime" in 1..=3_600_000;
+        tick_time: u32 = 2000, "tickTime" in 1..=3_600_000 => Always(&[2_000, 2_000, 1_000, 3_000]);
         /// Ticks a follower may take to connect and synchronise.
-        init_limit: u32 = 10, "initLimit" in 1..=1_000_000;
+        init_limit: u32 = 10, "initLimit" in 1..=1_000_000 => Coupled;
         /// Ticks without a packet after which leader and follower disconnect.
-        sync_limit: u32 = 5, "syncLimit" in 1..=1_000_000;
+        sync_limit: u32 = 5, "syncLimit" in 1..=1_000_000 => Coupled;
         /// Lower bound of session timeouts; default 2 ticks.
-        min_session_timeout: Option<u32> = None, "minSessionTimeout";
+        min_session_timeout: Option<u32> = None, "minSessionTimeout" => SUPERSEDED;
         /// Upper bound of session timeouts; default 20 ticks.
-        max_session_timeout: Option<u32> = None, "maxSessionTimeout";
+        max_session_timeout: Option<u32> = None, "maxSessionTimeout" => SUPERSEDED;
         /// Connect timeout of election connections.
-        cnx_timeout: u32 = 5000, "cnxTimeout" in 1..=3_600_000;
+        cnx_timeout: u32 = 5000, "cnxTimeout" in 1..=3_600_000 => Between(1_500, 10_000);
         /// Committed requests kept in memory for DIFF.
-        commit_log_count: u32 = 500, "commitLogCount" in 1..=1_000_000;
+        commit_log_count: u32 = 500, "commitLogCount" in 1..=1_000_000 => Always(&[500, 500, 20]);
         /// Ticks for connecting to a leader; 0 means `initLimit`.
-        connect_to_learner_master_limit: u32 = 0, "connectToLearnerMasterLimit" in 0..=1_000_000;
+        connect_to_learner_master_limit: u32 = 0, "connectToLearnerMasterLimit" in 0..=1_000_000 => Between(2, 10);
         /// Transactions between snapshots.
-        snap_count: u32 = 100_000, "snapCount" in 2..=2_000_000_000;
+        snap_count: u32 = 100_000, "snapCount" in 2..=2_000_000_000 => Always(&[100_000, 100_000, 200]);
         /// Whether the log is fsynced before it is acknowledged.
-        force_sync: YesNo = YesNo(true), "forceSync";
+        force_sync: YesNo = YesNo(true), "forceSync" => HARMFUL;
         /// Initial interval before an election notification is resent.
-        min_notification_interval: u32 = 200, "zookeeper.fastleader.minNotificationInterval" in 1..=3_600_000;
+        min_notification_interval: u32 = 200, "zookeeper.fastleader.minNotificationInterval" in 1..=3_600_000
+            => Between(100, 1_000);
         /// Longest interval between re-sends.
-        max_notification_interval: u32 = 60_000, "zookeeper.fastleader.maxNotificationInterval" in 1..=3_600_000;
+        max_notification_interval: u32 = 60_000, "zookeeper.fastleader.maxNotificationInterval" in 1..=3_600_000
+            => Between(2_000, 60_000);
         /// Pause between attempts to connect to the leader.
-        leader_connect_delay_during_retry_ms: u32 = 100, "leaderConnectDelayDuringRetryMs" in 0..=3_600_000;
+        leader_connect_delay_during_retry_ms: u32 = 100, "leaderConnectDelayDuringRetryMs" in 0..=3_600_000
+            => Between(100, 1_000);
         /// Outstanding requests above which a server stops reading from clients.
-        global_outstanding_limit: u32 = 1000, "globalOutstandingLimit" in 1..=1_000_000_000;
+        global_outstanding_limit: u32 = 1000, "globalOutstandingLimit" in 1..=1_000_000_000 => Between(10, 200);
     }
 }
 

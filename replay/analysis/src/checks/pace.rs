@@ -71,6 +71,7 @@ impl Load {
     pub(super) fn tolerates(self, fault: &Fault) -> bool {
         let delay = match fault {
             Fault::Impair { netem, .. } => self.delay_of(netem),
+            Fault::FlowDelay { delay, .. } => self.delay_of(&Netem::delay(*delay)),
             Fault::Gc { pause, period, .. } => (*pause * 2 <= *period).then_some(*pause),
             // The work of one second: a few inputs for each record, and the heartbeats.
             Fault::Cpu { delay, .. } => Some(*delay.min(&STALL) * (self.records_per_second * 8 + 40)),

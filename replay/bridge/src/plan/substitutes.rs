@@ -77,6 +77,9 @@ pub(super) fn substitute(timed: &Timed, scenario: &Scenario, schedule: &Schedule
                 netem: Netem { jitter: netem.jitter.min(MAX_JITTER), ..netem.clone() },
             }]
         }
+        Fault::FlowDelay { ref route, delay, .. } => {
+            vec![Fault::Impair { route: route.clone(), netem: Netem::delay(delay) }]
+        }
         Fault::Dns { host: asker, name, answer } => {
             if asker.fixed(&deployment) == Some(name) {
                 return None;

@@ -52,7 +52,7 @@ fn make_safe(operation: &mut Operation, scenario: &Scenario) -> bool {
         Operation::Roll(roll) => roll.until = Condition::NoUnderReplicated,
         Operation::Migrate(step) => step.mistakes.clear(),
         Operation::ElectLeaders { election, .. } => *election = ElectionType::Preferred,
-        Operation::Reassign { moves, .. } => {
+        Operation::Reassign { moves, .. } | Operation::ExecutePlan { moves, .. } => {
             moves.retain(|(partition, target)| keeps_sites(scenario, *partition, target));
             return !moves.is_empty();
         }

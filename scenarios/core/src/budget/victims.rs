@@ -173,6 +173,14 @@ impl<'a> Servers<'a> {
                     std::mem::swap(&mut route.from, &mut route.to);
                 }
             })],
+            (Fault::FailDisk { dir: Some(dir), .. }, _) => {
+                let has_dir = |host: &HostId| {
+                    let mut brokers = self.scenario.cluster.kafka.brokers.iter();
+                    brokers.any(|broker| broker.host == *host && broker.config.log_dirs.paths().contains(dir))
+                };
+                let hosts = self.hosts_at(victim).into_iter().filter(has_dir);
+                hosts.map(|host| fault.with_host(HostSelector::Host(host))).collect()
+            }
             (_, Victim::Host(_)) => {
                 self.hosts_at(victim).into_iter().map(|host| fault.with_host(HostSelector::Host(host))).collect()
             }

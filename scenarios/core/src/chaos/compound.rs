@@ -13,7 +13,7 @@ use faultline_types::time::Span;
 use super::generate::{MOMENT, log_span, unsynced};
 use super::targeting::Targeting;
 use crate::ensemble::Member;
-use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
+use crate::fault::{DnsAnswer, Fault, HostSelector, Place, ProcessSelector, Route};
 use crate::netem::{Correlated, Loss, Netem};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -78,6 +78,7 @@ impl<'a> CompoundFault<'a> {
         let duration = Span::from_ms(duration.as_ms()).max(MOMENT).min(phase - at);
         let fault = match fault {
             Fault::Restart { process, grace, delay } => Fault::Restart { process, grace: grace.min(duration), delay },
+            Fault::Stop { process, grace } => Fault::Stop { process, grace: grace.min(duration) },
             fault => fault,
         };
         self.faults.push(Planned::new(at, duration, fault));
@@ -314,6 +315,45 @@ impl<'a> CompoundFault<'a> {
             let after = power_loss + self.log(STEP_DELAY);
             self.power_loss(after, down, other);
         }
+        self.finish()
+    }
+
+    /// Members of a group leave and return in quick succession, while the coordinator hears late from some of them.
+    pub(super) fn rough_rebalance(mut self) -> Vec<Planned> {
+        let deployment = self.scenario.deployment();
+        let mut members =
+            Vec::from_iter(deployment.clients().filter_map(|it| Some((it, self.scenario.group_partition(it)?))));
+        if members.is_empty() {
+            return self.finish();
+        }
+        let (late, partition) = *self.random.pick(&members);
+        members.retain(|(_, own)| *own == partition);
+
+        let mut after = Span::ZERO;
+        for _ in 0..self.random.within(1, 4) {
+            let (process, down) = (self.random.pick(&members).0.selector(), self.log(DOWNTIME));
+            let grace = Span::from_ms(down.as_ms());
+            let fault = if self.random.chance(1, 2) { Fault::Kill { process } } else { Fault::Stop { process, grace } };
+            self.add(after, down, fault);
+            after += down + self.log(RESPONSE_LOSS);
+        }
+
+        let route =
+            Route::between(Place::Host(HostSelector::Host(late.host)), host_of(ProcessSelector::LeaderOf(partition)));
+        let (flows, delay) = (super::connections::flows(self.random), self.log(SLOW));
+        let length = after + self.log(DEGRADED);
+        self.add(Span::ZERO, length, Fault::FlowDelay { route, flows, delay });
+        self.finish()
+    }
+
+    /// A broker reconnects while it resolves one peer's name to another's address, as after pods have swapped addresses.
+    pub(super) fn wrong_address(mut self) -> Vec<Planned> {
+        let process = self.random_broker();
+        let mut hosts = Vec::from_iter(self.scenario.cluster.kafka.brokers.iter().map(|broker| broker.host));
+        self.random.shuffle(&mut hosts);
+        let answer = hosts.get(1).map_or(DnsAnswer::Stale, |host| DnsAnswer::Host(*host));
+        let length = self.outage(Span::ZERO, process) + self.log(DEGRADED);
+        self.add(Span::ZERO, length, Fault::Dns { host: HostSelector::Of(process), name: hosts[0], answer });
         self.finish()
     }
 

@@ -4,14 +4,13 @@ use faultline_types::random::Random;
 use faultline_types::time::Span;
 
 use super::compound::CompoundFault;
+use super::impairments::{bursts, failing_disk, jittered, limited, slot};
 use super::targeting::Targeting;
-use super::{ChaosKind, ChaosProfile, applications};
+use super::{ChaosKind, ChaosProfile, applications, connections};
 use crate::choice::{Shape, server_hosts};
 use crate::deployment::{Process, ProcessKind};
-use crate::fault::{
-    DiskOps, DnsAnswer, Errno, Fault, HostSelector, LostRoute, Mode, Place, Ports, ProcessSelector, Route, Unsynced,
-};
-use crate::netem::{Correlated, Distribution, Loss, Netem, Slot};
+use crate::fault::{DnsAnswer, Fault, HostSelector, LostRoute, Mode, Place, Ports, ProcessSelector, Route, Unsynced};
+use crate::netem::{Correlated, Netem};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::topology::SiteId;
@@ -23,8 +22,6 @@ const FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(15));
 const HOST_FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(40));
 /// Shutdown grace period before systemd kills a service.
 const GRACE: (Span, Span) = (Span::from_secs(1), Span::from_secs(90));
-/// Bandwidth of a limited WAN link in bits per second: from a modem to half of a good link.
-const RATE: (u64, u64) = (64_000, 50_000_000);
 /// Free bytes on a full disk. Never zero, so that partial writes occur.
 const LEAVE: (u64, u64) = (1, 10_000_000);
 /// Size of a wall-clock jump: from an NTP step to a wrong time zone.
@@ -37,8 +34,6 @@ const DRIFT: (u64, u64) = (100, 50_000);
 const GC: (Span, Span) = (Span::from_ms(200), Span::from_secs(20));
 /// Processing time per input of a CPU-starved process.
 const CPU: (Span, Span) = (Span::from_us(100), Span::from_ms(50));
-/// Interval between transmission slots on a shared medium.
-const SLOT: (Span, Span) = (Span::from_ms(1), Span::from_ms(500));
 /// Bytes and requests per second of a throttled disk.
 const DISK_RATE: (u64, u64) = (20_000, 50_000_000);
 const IOPS: (u64, u64) = (5, 500);
@@ -88,10 +83,7 @@ impl ChaosProfile {
                 let reorder = self.some(random);
                 on_wan(Netem { reorder, ..Netem::delay(log_span(self.delay, random)) }, random)
             }
-            ChaosKind::Rate => {
-                let rate = random.log_uniform(RATE.0, RATE.1) / 1_000 * 1_000;
-                on_wan(Netem { rate: Some(rate), ..Netem::default() }, random)
-            }
+            ChaosKind::Rate => on_wan(limited(random), random),
             ChaosKind::Slot => on_wan(Netem { slot: Some(slot(random)), ..Netem::default() }, random),
             ChaosKind::ZooKeeperDelay => self.slow(to_ensemble(scenario, targeting, random), random),
             ChaosKind::HostDelay => self.slow(isolation(scenario, targeting, random), random),
@@ -105,6 +97,16 @@ impl ChaosProfile {
                 let packets = if random.chance(1, 2) { Share::ALL } else { share(self.loss, random) };
                 Fault::FlowLoss { route: mostly_both_ways(scenario, random), flows, packets }
             }
+            ChaosKind::FlowDelay => {
+                let (route, _) = connections::route(scenario, targeting, random);
+                Fault::FlowDelay { route, flows: connections::flows(random), delay: log_span(self.delay, random) }
+            }
+            ChaosKind::FlowStall => {
+                let (route, _) = connections::route(scenario, targeting, random);
+                Fault::FlowLoss { route, flows: connections::flows(random), packets: Share::ALL }
+            }
+            ChaosKind::PortCut => connections::port_cut(scenario, targeting, random),
+            ChaosKind::ClientDelay => self.slow(to_clients(scenario, targeting, random), random),
             ChaosKind::Flap => {
                 let (down, up) = (log_span(FLAP, random), log_span(FLAP, random));
                 Fault::Flap { route: mostly_both_ways(scenario, random), down, up }
@@ -189,10 +191,7 @@ impl ChaosProfile {
                 Fault::DiskRate { host: host(random), read, write, iops }
             }
             ChaosKind::StallDisk => Fault::StallDisk { host: host(random) },
-            ChaosKind::FailDisk => {
-                let errno = *random.pick(&[Errno::Io, Errno::NoSpace, Errno::ReadOnly]);
-                Fault::FailDisk { host: host(random), dir: None, errno, ops: DiskOps::of(errno), share: Share::ALL }
-            }
+            ChaosKind::FailDisk => failing_disk(scenario, targeting, random),
             ChaosKind::FillDisk => {
                 let leave = random.log_uniform(LEAVE.0, LEAVE.1);
                 Fault::FillDisk { host: host(random), leave }
@@ -227,6 +226,8 @@ impl ChaosProfile {
             ChaosKind::SeeSaw => return compound_fault(random).see_saw(),
             ChaosKind::DeafBroker => return compound_fault(random).deaf_broker(),
             ChaosKind::RoughSync => return compound_fault(random).rough_sync(),
+            ChaosKind::RoughRebalance => return compound_fault(random).rough_rebalance(),
+            ChaosKind::WrongAddress => return compound_fault(random).wrong_address(),
             ChaosKind::DarkReturn => return compound_fault(random).dark_return(),
         };
         vec![Planned::new(at, duration, fault)]
@@ -313,29 +314,6 @@ fn rolling_restart(scenario: &Scenario, at: Span, duration: Span) -> Vec<Planned
     ids.map(one).filter(|planned| planned.at + planned.duration <= scenario.phases.faults).collect()
 }
 
-/// Picks a delay, usually with jitter.
-fn jittered(delay: (Span, Span), random: &mut Random) -> Netem {
-    let delay = log_span(delay, random);
-    let jitter = Span::from_us((delay.as_ns() / 1_000) * random.below(3) / 4);
-    // A distribution only applies to jitter.
-    let distribution = if jitter == Span::ZERO { Distribution::Uniform } else { Distribution::Normal };
-    Netem { jitter, distribution, ..Netem::delay(delay) }
-}
-
-/// Picks burst loss: bursts of 4 to 100 packets, nearly all of which are lost.
-fn bursts(random: &mut Random) -> Netem {
-    let p = Share::from_ppm(random.within(1, 20) as u32 * 1_000);
-    let r = Share::from_ppm(random.within(1, 25) as u32 * 10_000);
-    let one_minus_h = Share::from_ppm(950_000);
-    let one_minus_k = Share::NONE;
-    Netem { loss: Loss::GilbertElliott { p, r, one_minus_h, one_minus_k }, ..Netem::default() }
-}
-
-fn slot(random: &mut Random) -> Slot {
-    let (a, b) = (log_span(SLOT, random), log_span(SLOT, random));
-    Slot { min: a.min(b), max: a.max(b), packets: random.within(1, 64) as u32, bytes: 0 }
-}
-
 /// Picks a clock jump in nanoseconds.
 fn jump(random: &mut Random) -> i64 {
     log_span(JUMP, random).as_ms() as i64 * 1_000_000 * sign(random)
@@ -355,7 +333,8 @@ fn split(shapes: &[Shape], scenario: &Scenario, random: &mut Random) -> Fault {
     let hosts = server_hosts(scenario);
     let possible: Vec<Shape> = shapes.iter().copied().filter(|shape| shape.least_hosts() <= hosts.len()).collect();
     let shape = if possible.is_empty() { Shape::Primaries } else { *random.pick(&possible) };
-    shape.split(&hosts, Mode::Silent, scenario, random)
+    let mode = if random.chance(1, 6) { random.pick(Mode::WORDS).1 } else { Mode::Silent };
+    shape.split(&hosts, mode, scenario, random)
 }
 
 /// Picks a share, rounded down to 0.1% but not below `low`.
@@ -418,18 +397,25 @@ fn pair(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> 
 }
 
 /// Picks a route between a broker's host and all ZooKeeper servers or controllers.
-fn to_ensemble(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
+pub(super) fn to_ensemble(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
     let broker = Place::Host(HostSelector::Of(targeting.broker(random)));
     let ensemble = scenario.ensemble().into_iter().map(|member| Place::Host(HostSelector::Host(member.host)));
     random_direction(vec![broker], ensemble.collect(), random)
 }
 
-/// Picks a route between a broker's host and the client hosts (those without servers).
-fn to_clients(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
+/// Picks a route between a broker's host and the client hosts (those without servers, or else all).
+pub(super) fn to_clients(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
     let broker = Place::Host(HostSelector::Of(targeting.broker(random)));
     let servers = server_hosts(scenario);
-    let clients = scenario.topology.host_ids().filter(|host| !servers.contains(host));
-    random_direction(clients.map(|host| Place::Host(HostSelector::Host(host))).collect(), vec![broker], random)
+    let mut clients = Vec::from_iter(scenario.topology.host_ids().filter(|host| !servers.contains(host)));
+    if clients.is_empty() {
+        clients = servers.into_iter().collect();
+    }
+    random_direction(
+        clients.into_iter().map(|host| Place::Host(HostSelector::Host(host))).collect(),
+        vec![broker],
+        random,
+    )
 }
 
 /// Builds a route that is bidirectional or has a random direction.

@@ -180,7 +180,7 @@ kinds! {
     /// A broker's index files are damaged.
     DamageIndexes = "damage-indexes" needs Kafka: Machines 3, Disk 4;
     /// A wall clock jumps back and forth.
-    ClockStrobe = "clock-strobe" needs Servers:;
+    ClockStrobe = "clock-strobe" needs Servers: Clock 2;
     /// A broker's host is partitioned from all ZooKeeper servers or controllers, in one or both directions; brokers and
     /// clients can still reach it.
     ZooKeeperCut = "zookeeper-cut" needs Kafka: Wan 10, Flap 8, Control 14;
@@ -237,6 +237,18 @@ kinds! {
     /// A request of a transaction is held up in a silent partition until it has timed out, and may arrive after its
     /// retry.
     LateRequest = "late-request" needs Transactions: Applications 24;
+    /// Some of a server's connections are slow, so that others to the same host overtake them.
+    FlowDelay = "flow-delay" needs Kafka: Wan 8, Control 8, Applications 4;
+    /// Some of a server's connections stall, while others to the same host work.
+    FlowStall = "flow-stall" needs Kafka: Wan 6, Control 6, Applications 8;
+    /// Only the requests to one port are blocked, or only its responses.
+    PortCut = "port-cut" needs Kafka: Wan 6, Control 6, Applications 6;
+    /// The links between a broker and the clients are slow.
+    ClientDelay = "client-delay" needs Kafka: Wan 3, Applications 8;
+    /// Compound fault: members of a group restart while the coordinator hears late from some of them.
+    RoughRebalance = "rough-rebalance" needs Coordinators: Applications 14;
+    /// Compound fault: a broker reconnects while a peer's name resolves wrongly.
+    WrongAddress = "wrong-address" needs Kafka: Stories 3;
 }
 
 impl ChaosKind {

@@ -9,7 +9,9 @@
 
 mod applications;
 mod compound;
+mod connections;
 mod generate;
+mod impairments;
 mod kind;
 mod operations;
 mod targeting;

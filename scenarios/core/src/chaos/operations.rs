@@ -46,10 +46,12 @@ enum Procedure {
     AddPartitions,
     Recreate,
     DeleteRecords,
+    /// A broker is down during several changes, and learns of them all at once.
+    Absence,
 }
 
 /// Relative frequencies.
-const PROCEDURES: [(Procedure, u64); 13] = [
+const PROCEDURES: [(Procedure, u64); 14] = [
     (Procedure::Reassign, 22),
     (Procedure::Evacuate, 7),
     (Procedure::Configure, 12),
@@ -63,6 +65,7 @@ const PROCEDURES: [(Procedure, u64); 13] = [
     (Procedure::AddPartitions, 5),
     (Procedure::Recreate, 7),
     (Procedure::DeleteRecords, 20),
+    (Procedure::Absence, 14),
 ];
 
 /// Generates `count` operations for the current cluster, around `faults`.
@@ -79,8 +82,7 @@ pub(super) fn generate(scenario: &Scenario, seed: u64, count: (u32, u32), faults
         draft.at = draft.start(faults);
         let weights = PROCEDURES.map(|(procedure, weight)| if draft.allows(procedure, &used) { weight } else { 0 });
         let (procedure, _) = PROCEDURES[draft.random.weighted(&weights)];
-        draft.write(procedure);
-        used.push(procedure);
+        draft.write(procedure, &mut used);
     }
     planned
 }
@@ -118,7 +120,7 @@ impl Draft<'_> {
             Procedure::Upgrade | Procedure::Recreate if code_of(self.scenario).is_some() => false,
             Procedure::DeleteRecords if hosts_replication(kafka) => false,
             Procedure::Configure | Procedure::Elect | Procedure::Roll | Procedure::Upgrade => true,
-            Procedure::Reassign | Procedure::Emergency => self.brokers().len() > 1,
+            Procedure::Reassign | Procedure::Emergency | Procedure::Absence => self.brokers().len() > 1,
             Procedure::Evacuate => has_room,
             Procedure::DeleteRecords => !cleanup::purgeable_topics(workload).is_empty(),
             Procedure::AddBroker => kafka.brokers.iter().any(|broker| broker.stands_by) && !used.contains(&procedure),
@@ -130,21 +132,25 @@ impl Draft<'_> {
         }
     }
 
-    fn write(&mut self, procedure: Procedure) {
+    fn write(&mut self, procedure: Procedure, used: &mut Vec<Procedure>) {
+        used.push(procedure);
         let scenario = self.scenario;
         let topic = Topic(self.random.below(scenario.workload.topics.into()) as u16);
         match procedure {
             Procedure::Reassign => self.reassign(topic, &self.brokers()),
+            Procedure::Absence => self.absence(used),
             Procedure::Evacuate => self.evacuate(topic),
             Procedure::Configure => self.configure(topic),
             Procedure::DeleteRecords => {
                 let topic = Some(*self.random.pick(&cleanup::purgeable_topics(&scenario.workload)));
                 let offset = self.random.chance(1, 2).then(|| self.random.within(1, 200));
-                self.step(Operation::DeleteRecords { partitions: Partitions { topic, numbers: Vec::new() }, offset });
+                let numbers = if self.random.chance(1, 4) { vec![0] } else { Vec::new() };
+                self.step(Operation::DeleteRecords { partitions: Partitions { topic, numbers }, offset });
             }
             Procedure::Elect => {
                 let election = *self.random.pick(&[ElectionType::Preferred, ElectionType::Unclean]);
-                self.step(Operation::ElectLeaders { election, partitions: Partitions::default() });
+                let partitions = self.all_or_one(topic);
+                self.step(Operation::ElectLeaders { election, partitions });
             }
             Procedure::Emergency => self.emergency(topic),
             Procedure::Roll => {
@@ -156,13 +162,15 @@ impl Draft<'_> {
             Procedure::Upgrade => {
                 let newest =
                     if scenario.is_kraft() { KraftRelease::newest().to_string() } else { LAST_WITH_ZOOKEEPER.into() };
-                self.step(Operation::Roll(Roll {
-                    version: Some(newest),
-                    timeout: TIMEOUT,
-                    grace: GRACE,
-                    ..Roll::default()
-                }));
-                self.step(Operation::FinalizeUpgrade { version: None, timeout: TIMEOUT });
+                let roll = Roll { version: Some(newest), timeout: TIMEOUT, grace: GRACE, ..Roll::default() };
+                if self.random.chance(1, 3) {
+                    // A canary leaves the cluster with two versions.
+                    let nodes = self.some_of(self.brokers(), 1);
+                    self.step(Operation::Roll(Roll { nodes, until: Condition::Reachable, ..roll }));
+                } else {
+                    self.step(Operation::Roll(roll));
+                    self.step(Operation::FinalizeUpgrade { version: None, timeout: TIMEOUT });
+                }
             }
             Procedure::AddBroker => {
                 let brokers = &scenario.cluster.kafka.brokers;
@@ -211,14 +219,48 @@ impl Draft<'_> {
                 moves.push((TopicPartition { topic, partition }, target));
             }
             let throttle = self.throttle();
-            self.step(Operation::Reassign { moves, throttle });
+            if self.random.chance(1, 8) {
+                let additional = self.random.chance(1, 2);
+                self.step(Operation::ExecutePlan { moves, throttle, additional });
+            } else {
+                self.step(Operation::Reassign { moves, throttle });
+            }
             self.pause();
         }
         let end = match self.random.chance(1, 3) {
-            true => Operation::CancelReassignment { partitions: Partitions::default() },
+            true => Operation::CancelReassignment { partitions: self.all_or_one(topic) },
             false => Operation::VerifyReassignment { timeout: TIMEOUT },
         };
         self.step(end);
+    }
+
+    /// Stops a broker, and makes two or three changes before it returns.
+    fn absence(&mut self, used: &mut Vec<Procedure>) {
+        let process = ProcessSelector::Broker(*self.random.pick(&self.brokers()));
+        let stopped = self.at;
+        self.at += self.scenario.cluster.kafka.session_timeout().unwrap_or_default() + Span::from_secs(2);
+
+        let changes = vec![Procedure::Reassign, Procedure::Configure, Procedure::Recreate, Procedure::AddPartitions];
+        for change in self.some_of(changes, 3) {
+            if self.allows(change, used) {
+                self.write(change, used);
+                self.pause();
+            }
+        }
+
+        let length = self.at - stopped;
+        self.at = stopped;
+        let fault = if self.random.chance(1, 2) { Fault::Kill { process } } else { Fault::Pause { process } };
+        self.fault(length, fault);
+    }
+
+    /// Selects all partitions, or sometimes the first of a topic.
+    fn all_or_one(&mut self, topic: Topic) -> Partitions {
+        if self.random.chance(1, 6) {
+            Partitions { topic: Some(topic), numbers: vec![0] }
+        } else {
+            Partitions::default()
+        }
     }
 
     /// Moves a topic to a few brokers. One of them hangs, the others are cut off, and the operator cancels.

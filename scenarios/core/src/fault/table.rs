@@ -53,7 +53,7 @@ faults! {
         rounds: [],
         drawn: [
             WanCut, OneWayCut, Isolate, PairCut, ZooKeeperCut, ClientCut, RejectingCut, Primaries, CutMirror,
-            CoordinatorCut, IsolateCoordinator, IsolateClient, LateRequest
+            CoordinatorCut, IsolateCoordinator, IsolateClient, LateRequest, PortCut
         ],
         "cut" ("mode": Value::Words(|| named(Mode::WORDS))) Given
             "Network partition. `silent`: drops packets; `reset`: answers each with RST; `refuse`: answers only \
@@ -99,7 +99,8 @@ faults! {
         milder: netem.simpler().into_iter().map(|netem| Fault::Impair { route: route.clone(), netem }),
         rounds: [netem],
         drawn: [
-            Loss, Burst, Delay, Duplicate, Corrupt, Reorder, Rate, Slot, ZooKeeperDelay, HostDelay, PairDelay
+            Loss, Burst, Delay, Duplicate, Corrupt, Reorder, Rate, Slot, ZooKeeperDelay, HostDelay, PairDelay,
+            ClientDelay
         ],
         "impair" (
             "delay": Value::Span, "jitter": Value::Span, "correlation": Value::Share, "distribution": Value::DISTRIBUTION,
@@ -170,7 +171,7 @@ faults! {
         writes: vec![("flows", flows.to_string()), ("packets", packets.to_string())],
         simpler: vec![Fault::cut(route.clone())],
         rounds: [flows, packets],
-        drawn: [FlowLoss],
+        drawn: [FlowLoss, FlowStall],
         "flow-loss" ("flows": Value::Share, "packets": Value::Share) Given
             "Drops a share of `packets` on a share of connections (`flows`), chosen by a hash of the connection \
              and the seed"
@@ -510,7 +511,8 @@ faults! {
         milder: vec![Fault::FillDisk { host: *host, leave: 0 }],
         rounds: [],
         drawn: [FillDisk],
-        "fill-disk" or "disk-full" ("leave": Value::Size) Given "Fills the disk except for `leave`, such as `10MB`; after that, writes get ENOSPC"
+        "fill-disk" or "disk-full" ("leave": Value::Size) Given "Fills the disk except for `leave`, such as `10MB`; after that, writes get ENOSPC. \
+             A broker that lost one of several log directories gets SIGTERM when the fault ends"
             => Fault::FillDisk { host: given.host(), leave: given.size("leave")? };
     }
 
@@ -738,5 +740,28 @@ faults! {
         simpler: step.simpler(scenario),
         rounds: [],
         drawn: [],
+    }
+
+    /// Delays some connections, so that others between the same hosts overtake them.
+    FlowDelay {
+        /// Affected packets.
+        route: Route,
+        /// Share of connections that are affected.
+        flows: Share,
+        /// Delay of their packets.
+        delay: Span,
+    } hits Route(route) {
+        says: format!("{flows} of the connections are delayed by {} on {}", say_span(*delay), route.text(names)),
+        writes: vec![("flows", flows.to_string()), span("delay", *delay)],
+        simpler: vec![Fault::Impair { route: route.clone(), netem: Netem::delay(*delay) }],
+        rounds: [flows, delay],
+        drawn: [FlowDelay],
+        "flow-delay" ("flows": Value::Share, "delay": Value::Span) Given
+            "Delays a share of connections (`flows`), chosen as for `flow-loss`, so that others between the same hosts \
+             overtake them"
+            => {
+                let (flows, delay) = (given.share("flows", None), given.positive("delay"));
+                Fault::FlowDelay { flows: flows?, delay, route: given.route() }
+            };
     }
 }

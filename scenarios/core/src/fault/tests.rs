@@ -79,7 +79,8 @@ fn generated_faults(kind: ChaosKind) -> Vec<Fault> {
 fn faults_are_generated_by_the_kinds_that_their_rows_name() {
     let mut by_word: BTreeMap<&str, (&[ChaosKind], BTreeSet<ChaosKind>)> = BTreeMap::new();
     for kind in ChaosKind::ALL {
-        let is_compound = kind.groups().iter().any(|(group, _)| *group == Group::Stories);
+        let is_compound =
+            kind.groups().iter().any(|(group, _)| *group == Group::Stories) || *kind == ChaosKind::RoughRebalance;
         for fault in generated_faults(*kind) {
             let named = fault.drawn_as();
             // A compound fault consists of faults of other kinds.

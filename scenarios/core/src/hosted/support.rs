@@ -189,6 +189,7 @@ fn of_fault(fault: &Fault, code: &KafkaCode) -> Option<&'static str> {
         | Fault::Impair { .. }
         | Fault::MtuHole { .. }
         | Fault::FlowLoss { .. }
+        | Fault::FlowDelay { .. }
         | Fault::Flap { .. }
         | Fault::RouteLost { .. }
         | Fault::LinkDown { .. }
@@ -249,7 +250,7 @@ pub(crate) fn has_kind(scenario: &Scenario, kind: ChaosKind) -> bool {
 /// Kinds that need ZooKeeper, mirrors or transactions are left out by their prerequisites.
 fn lacks_kind(code: &KafkaCode, kind: ChaosKind) -> bool {
     match kind {
-        ChaosKind::FailDisk | ChaosKind::FillDisk | ChaosKind::UpgradeKraftVersion => true,
+        ChaosKind::FailDisk | ChaosKind::FillDisk | ChaosKind::UpgradeKraftVersion | ChaosKind::WrongAddress => true,
         ChaosKind::DamageIndexes => code.replication,
         _ => false,
     }

@@ -23,7 +23,7 @@ use crate::placement;
 use crate::scenario::{Phases, Scenario};
 
 /// Bytes per second at which a broker copies data from before the run, unless the scenario gives a rate. This and the
-/// next rate are the lower ends of what `tests/external/lab/sizes` measured on two cores.
+/// next rate come from `tests/external/lab/sizes` on two cores, where they vary by a factor of two.
 pub const DEFAULT_COPY_RATE: u64 = 150_000_000;
 /// Bytes per second at which one thread recovers such data, unless the scenario gives a rate.
 pub const DEFAULT_RECOVERY_RATE: u64 = 500_000_000;

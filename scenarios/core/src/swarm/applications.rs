@@ -192,8 +192,11 @@ impl Draft<'_> {
         // sarama does not wait for the pending offsets of a previous owner (KIP-447).
         let client = Some(self.client()).filter(|client| *client != ClientProfile::Sarama).unwrap_or_default();
         let config = configuration::member(self.kafka.consumer_defaults_of(client, true), &mut self.random);
-        let transform =
-            Transform { to, producer: self.producer(client, true), transactions: self.transactions(), mistake: None };
+        let mut producer = self.producer(client, true);
+        // A transform writes a whole poll in one transaction. If a backlog's poll outlasts it, that repeats forever.
+        let limits = self.kafka.brokers.iter().map(|broker| broker.config.transaction_max_timeout_ms);
+        producer.transaction_timeout_ms = limits.fold(producer.transaction_timeout_ms.max(20_000), u32::min);
+        let transform = Transform { to, producer, transactions: self.transactions(), mistake: None };
         self.add_group(
             "transformers",
             ConsumerConfig { enable_auto_commit: false, ..config },

@@ -32,6 +32,9 @@ const AFTERMATH_STEPS: u64 = 10;
 /// version rejects a batch that is larger than a segment.
 const SHORT_ROLL_MS: u64 = 2_000;
 
+/// Bytes of metadata between snapshots: a few elections' worth, or a few restarts'.
+const SNAPSHOT_BYTES: [u64; 2] = [2_000, 10_000];
+
 /// Applies the conditions of `config_number` to a generated cluster and its clients.
 pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     let random = &mut Random::new(config_number, Purpose::World, named("conditions"));
@@ -51,6 +54,10 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     scenario.phases.warm_up += whole_seconds(step * START_UP_STEPS);
     if step > MAX_STEADY_STEP {
         scenario.expect.steady_state.clear();
+        // Each abort makes a transform fetch its input again, so more of them would leave it behind without any fault.
+        for transform in scenario.workload.consumers.iter_mut().flat_map(|entry| &mut entry.transform) {
+            transform.transactions.abort_ppm = transform.transactions.abort_ppm.min(100_000);
+        }
     }
     scenario.phases.quiet_hold += whole_seconds(step * AFTERMATH_STEPS);
 
@@ -67,6 +74,37 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     }
     if random.chance(1, 4) {
         make_quorum_dynamic(scenario, random);
+    }
+    if random.chance(1, 4) {
+        snapshot_often(scenario, random);
+    }
+    if random.chance(1, 10) {
+        expire_offsets(scenario);
+    }
+    if random.chance(1, 8) && !hosts_replication(&scenario.cluster.kafka) {
+        for config in brokers(scenario) {
+            config.set("log.dirs", "/data/1,/data/2").expect("these are two directories");
+        }
+    }
+}
+
+/// Lets a node fall behind the retained metadata log, so that it must fetch a snapshot. With the defaults, no run is long
+/// enough for one.
+fn snapshot_often(scenario: &mut Scenario, random: &mut Random) {
+    if let Some(quorum) = &mut scenario.cluster.kafka.quorum {
+        quorum.config.snapshot_bytes = *random.pick(&SNAPSHOT_BYTES);
+        quorum.config.retention_bytes = quorum.config.snapshot_bytes as i64;
+    }
+}
+
+/// Gives committed offsets Kafka's shortest retention.
+fn expire_offsets(scenario: &mut Scenario) {
+    // A transform that loses its offsets processes its input again, by design.
+    if scenario.workload.groups().is_empty() || scenario.workload.transforms().next().is_some() {
+        return;
+    }
+    for config in brokers(scenario) {
+        (config.offsets_retention_minutes, config.offsets_retention_check_interval_ms) = (1, 1_000);
     }
 }
 
@@ -117,6 +155,17 @@ fn compact(scenario: &mut Scenario, random: &mut Random) {
     let keys = *random.pick(&[2, 20]);
     for producer in &mut scenario.workload.producers {
         producer.config.record_keys = Some(keys);
+    }
+
+    // Tombstones and markers disappear while a replica is away.
+    if random.chance(1, 2) {
+        let retention_ms = *random.pick(&[5_000, 20_000]);
+        for config in brokers(scenario) {
+            config.log_cleaner_delete_retention_ms = retention_ms;
+        }
+        for producer in &mut scenario.workload.producers {
+            (producer.config.record_keys, producer.config.record_tombstone_ratio) = (Some(keys * 5), Ratio::HALF);
+        }
     }
 }
 

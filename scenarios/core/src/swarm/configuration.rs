@@ -8,12 +8,12 @@ use faultline_types::kafka::config::{Acks, BrokerConfig, ConsumerConfig, OffsetR
 use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
 use faultline_types::options::OptionValue;
-use faultline_types::random::{Purpose, Random};
+use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 use faultline_types::zk::config::ClientCnxnSocket;
 
 use super::layout::{self, Layout};
-use super::quorum;
+use super::{quorum, settings};
 use crate::clients::idempotent_in_flight;
 use crate::cluster::{Broker, ZooKeeperServer};
 use crate::expect::{Bound, Gauge};
@@ -63,6 +63,10 @@ fn generate_in_one_mode(scenario: &mut Scenario, config_number: u64, voters: [u6
     let sizes = [1, 2, 3, 4, 5, 6][random.weighted(&[8, 12, 28, 32, 12, 8])];
     let brokers = if scenario.cluster.has_kafka() { sizes } else { 0 };
     let servers = [3, 4, 5][random.weighted(&voters)];
+    // One or two voters tolerate no failure, but are common in tests and while a quorum is built up.
+    let mut tiny = stream(named("tiny quorum"));
+    let is_tiny = voters == FEW_VOTERS && scenario.is_kraft() && tiny.chance(1, 12);
+    let servers = if is_tiny { tiny.within(1, 2) as usize } else { servers };
     let layout = layout::generate(scenario, brokers, servers, &mut random);
     let mut random = stream(SETTINGS);
     if let Some(quorum) = &mut scenario.cluster.kafka.quorum {
@@ -124,11 +128,10 @@ fn place_servers(scenario: &mut Scenario, layout: &Layout) {
 
 fn zookeeper_settings(scenario: &mut Scenario, random: &mut Random) {
     let config = &mut scenario.cluster.zookeeper.config;
-    config.tick_time = *random.pick(&[2_000, 2_000, 1_000, 3_000]);
+    settings::pick(config, &["tickTime"], random);
     (config.init_limit, config.sync_limit) = *random.pick(&[(10, 5), (10, 5), (5, 2), (20, 10)]);
     // With a short commit log, a returning server gets a full snapshot.
-    config.commit_log_count = *random.pick(&[500, 500, 20]);
-    config.snap_count = *random.pick(&[100_000, 100_000, 200]);
+    settings::pick(config, &["commitLogCount", "snapCount"], random);
 }
 
 fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> BrokerConfig {
@@ -152,13 +155,15 @@ fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> Br
     let session = *random.pick(&[18_000, 18_000, 6_000, 6_000, 6_000, 9_000, 30_000]);
     config.zookeeper_session_timeout_ms = session;
     config.zookeeper_connection_timeout_ms = Some(session);
-    config.replica_lag_time_max_ms = *random.pick(&[30_000, 10_000, 5_000, 5_000]);
-    config.num_replica_fetchers = *random.pick(&[1, 1, 2, 4]);
-    config.replica_high_watermark_checkpoint_interval_ms = *random.pick(&[5_000, 5_000, 1_000, 20_000]);
-    config.log_flush_interval_messages = *random.pick(&[u64::from(u32::MAX), 1, 50]);
+    settings::pick(&mut config, &["replica.lag.time.max.ms", "num.replica.fetchers"], random);
+    settings::pick(
+        &mut config,
+        &["replica.high.watermark.checkpoint.interval.ms", "log.flush.interval.messages"],
+        random,
+    );
     config.auto_leader_rebalance_enable = random.chance(3, 4);
     // Frequent preferred leader elections move leadership without a crash.
-    config.leader_imbalance_check_interval_seconds = *random.pick(&[300, 30, 10, 5, 2]);
+    settings::pick(&mut config, &["leader.imbalance.check.interval.seconds"], random);
     config.controlled_shutdown_enable = random.chance(4, 5);
     config.zookeeper_client_cnxn_socket = *random.pick(&[ClientCnxnSocket::Nio, ClientCnxnSocket::Netty]);
     config.inter_broker_protocol_version = protocol(scenario, random);

@@ -88,6 +88,9 @@ pub(super) fn generate(profile: Profile, has_steps: bool, scenario: &Scenario, r
         // A single site has no WAN, so fall back to host-level network faults.
         kinds = vec![(ChaosKind::Isolate, 1), (ChaosKind::PairCut, 1)];
     }
+    // Several log directories matter only when one of them fails.
+    let has_jbod = scenario.cluster.kafka.brokers.iter().any(|broker| broker.config.log_dirs.paths().len() > 1);
+    let fails_dirs = has_jbod && every_kind(profile, scenario).of(ChaosKind::FailDisk) > 0 && !migrates;
     let always = *random.pick(&kinds);
     // Enable each kind with a probability of at most 1/2, so that kinds do not mask each other. Bugs that need the same
     // kind two or three times show up when few other kinds are enabled.
@@ -95,6 +98,9 @@ pub(super) fn generate(profile: Profile, has_steps: bool, scenario: &Scenario, r
     let mut on: Weights = kinds.into_iter().filter(|_| random.chance(1, one_of)).collect();
     if on.is_empty() {
         on = [always].into_iter().collect();
+    }
+    if fails_dirs && random.chance(1, 3) {
+        on = on.iter().chain([(ChaosKind::FailDisk, 10)]).collect();
     }
     let short = profile == Profile::Flap;
     let max_faults = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;

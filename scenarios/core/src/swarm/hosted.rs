@@ -1,16 +1,12 @@
 //! Fits generated clusters to Kafka's own code, and refuses campaigns that it cannot run.
 
 use faultline_types::kafka::config::BrokerConfig;
-use faultline_types::random::{Purpose, Random, named};
 
 use super::{Configuration, Swarm};
 use crate::hosted::support::{MAX_LOG_BYTES, bytes_at};
 use crate::hosted::{self, code_of, hosts_replication};
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
-
-/// Bytes of metadata between snapshots: a few elections' worth, or a few restarts'.
-const SNAPSHOT_BYTES: [u64; 2] = [2_000, 10_000];
 
 /// Checks what the cases of a campaign inherit from its base scenario. Whatever is generated is supported.
 ///
@@ -35,29 +31,14 @@ pub fn check(swarm: &Swarm) -> Result<(), String> {
     hosted::check(&inherited, &Schedule::draw(&inherited, 0))
 }
 
-/// Completes a generated cluster, if it is hosted.
-pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
-    if code_of(scenario).is_none() {
-        return;
-    }
-    fit_replication(scenario);
-
-    // With the defaults, no run is long enough for a snapshot.
-    let mut random = Random::new(config_number, Purpose::World, named("snapshots"));
-    if let Some(quorum) = scenario.cluster.kafka.quorum.as_mut().filter(|_| random.chance(1, 3)) {
-        quorum.config.snapshot_bytes = *random.pick(&SNAPSHOT_BYTES);
-        // A node that falls behind the retained log must fetch a snapshot.
-        quorum.config.retention_bytes = quorum.config.snapshot_bytes as i64;
-    }
-}
-
 /// Brings the generated settings and the load within the limits of hosted replicas.
-fn fit_replication(scenario: &mut Scenario) {
+pub(super) fn fit_replication(scenario: &mut Scenario) {
     if !hosts_replication(&scenario.cluster.kafka) {
         return;
     }
     for config in scenario.cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
         config.log_flush_interval_messages = BrokerConfig::default().log_flush_interval_messages;
+        config.log_flush_interval_ms = None;
         // The lag time is generated and the wait is inherited, and `KafkaConfig` compares them.
         config.replica_fetch_wait_max_ms = config.replica_fetch_wait_max_ms.min(config.replica_lag_time_max_ms);
     }

@@ -54,7 +54,7 @@ pub(super) fn add_runbook(generated: &mut Vec<Planned>, scenario: &Scenario, see
     let mut at = Span::ZERO;
     let mut steps = Vec::new();
     let mut windows = Vec::new();
-    for step in runbook(&mut random) {
+    for step in runbook(scenario, &mut random) {
         let length = if step.goal == Goal::Quorum { QUORUM_START } else { roll };
         let pause = Span::from_ms(random.log_uniform(500, PAUSE.as_ms()));
         windows.push((at, length + pause));
@@ -104,12 +104,24 @@ fn is_allowed_during_migration(operation: &Operation) -> bool {
 }
 
 /// Picks a migration that is finalised, stops in a phase, or is rolled back and sometimes begun again.
-fn runbook(random: &mut Random) -> Vec<MigrationStep> {
+fn runbook(scenario: &Scenario, random: &mut Random) -> Vec<MigrationStep> {
     let forward = |last: Goal| last.earlier().chain([last]).map(MigrationStep::to).collect::<Vec<_>>();
     if random.chance(2, 5) {
         let mut steps = forward([Goal::DualWrite, Goal::KraftBrokers, Goal::Finalized][random.weighted(&[1, 1, 3])]);
         if random.chance(1, 6) {
             steps.iter_mut().for_each(|step| step.mistakes.push(Mistake::NoDualWriteCheck));
+        }
+        match random.below(12) {
+            0 => steps[0].mistakes.push(Mistake::EmptyMigrationZnode),
+            1 => steps.iter_mut().for_each(|step| step.mistakes.push(Mistake::NoIsrCheck)),
+            2 => {
+                // The operator stops before the last controller, which is left to migrate the brokers.
+                let controllers = scenario.deployment().controllers().map(|(id, _)| id).skip(1).collect();
+                let mistakes = vec![Mistake::FinalizeEarly];
+                steps = forward(Goal::DualWrite);
+                steps.push(MigrationStep { nodes: controllers, mistakes, ..MigrationStep::to(Goal::Finalized) });
+            }
+            _ => {}
         }
         return steps;
     }
@@ -124,7 +136,8 @@ fn runbook(random: &mut Random) -> Vec<MigrationStep> {
     ];
     let mistakes = mistakes[random.weighted(&[16, 4, 10, 4, 2, 1])].to_vec();
     let tries_again = random.chance(1, 8) || mistakes == [Mistake::KeepMigrationZnode];
-    steps.push(MigrationStep { mistakes, ..MigrationStep::to(Goal::BackToZooKeeper) });
+    let goal = if tries_again || random.chance(3, 4) { Goal::BackToZooKeeper } else { Goal::BackToZooKeeperController };
+    steps.push(MigrationStep { mistakes, ..MigrationStep::to(goal) });
     steps.extend(tries_again.then(|| MigrationStep::to(Goal::DualWrite)));
     steps
 }

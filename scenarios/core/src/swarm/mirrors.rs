@@ -6,6 +6,7 @@ use faultline_types::kafka::connect::{ConnectConfig, MirrorMode, SyncLocation};
 use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
+use super::settings;
 use crate::fault::{Fault, HostSelector, Unsynced};
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
@@ -44,13 +45,11 @@ pub(super) fn generate(base: &Scenario, scenario: &mut Scenario, config_number: 
 
 fn vary(connect: &mut ConnectConfig, random: &mut Random) {
     connect.deployment_mode = *random.pick(&[MirrorMode::Dedicated, MirrorMode::Connect]);
-    connect.deployment_start_up_ms = *random.pick(&[0, 3_000, 15_000]);
-    connect.tasks_max = *random.pick(&[1, 1, 2, 3, 5]);
-    connect.offset_flush_interval_ms = *random.pick(&[60_000, 60_000, 10_000, 1_000]);
-    connect.scheduled_rebalance_max_delay_ms = *random.pick(&[300_000, 60_000, 10_000, 10_000, 0]);
+    settings::pick(connect, &["deployment.start.up.ms", "tasks.max", "offset.flush.interval.ms"], random);
+    settings::pick(connect, &["scheduled.rebalance.max.delay.ms"], random);
     (connect.session_timeout_ms, connect.heartbeat_interval_ms) =
         *random.pick(&[(10_000, 3_000), (10_000, 3_000), (6_000, 2_000), (30_000, 3_000)]);
-    connect.rebalance_timeout_ms = *random.pick(&[60_000, 60_000, 15_000]);
+    settings::pick(connect, &["rebalance.timeout.ms"], random);
     connect.sync_group_offsets_enabled = random.chance(1, 2);
     connect.emit_checkpoints_interval_seconds = *random.pick(&[60, 5]);
     connect.sync_group_offsets_interval_seconds = connect.emit_checkpoints_interval_seconds;

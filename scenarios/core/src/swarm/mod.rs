@@ -22,6 +22,7 @@ mod mirrors;
 pub mod mutate;
 mod operations;
 mod quorum;
+mod settings;
 mod start;
 mod style;
 
@@ -245,16 +246,23 @@ impl Swarm {
         if has_applications {
             applications::generate(&mut scenario, config_number);
         }
+        // The ranges of buffers and fetch sizes suit only a light load.
+        if self.configuration == Configuration::Varied && load::is_light(&self.base, config_number) {
+            settings::generate(&mut scenario, config_number);
+        }
         if self.is_harsh() && load::is_light(&self.base, config_number) {
             conditions::generate(&mut scenario, config_number);
             load::thin_out(&mut scenario, config_number, self.base.workload.records_per_second);
+            if has_steps && scenario.cluster.has_kafka() {
+                operations::allow_purges(&mut scenario, config_number);
+            }
         } else if self.configuration == Configuration::Varied && load::is_light(&self.base, config_number) {
             load::thin_out_long_runs(&mut scenario, config_number);
         }
         if self.configuration.is_generated() {
             start::generate(&mut scenario, &self.base, config_number);
             crate::strict_isr::set(&mut scenario.cluster.kafka);
-            hosted::generate(&mut scenario, config_number);
+            hosted::fit_replication(&mut scenario);
         }
         scenario.description = format!(
             "Generated {} {config_number} of the profile `{}` on {}.",
@@ -290,6 +298,7 @@ impl Swarm {
             } else if self.migrates() && self.configuration != Configuration::AsWritten {
                 migration::add_runbook(generated, &configuration, seed);
             } else if self.is_harsh() {
+                style::add_idle_period(generated, &configuration, seed);
                 style::add_permanent_loss(generated, self.profile, &configuration, seed);
             } else if self.configuration.is_generated() {
                 mirrors::add_failover(generated, &configuration, seed);
@@ -332,5 +341,7 @@ fn generate_clusters(base: &Scenario, config_number: u64) -> Scenario {
     scenario
 }
 
+#[cfg(test)]
+mod reach_tests;
 #[cfg(test)]
 mod tests;

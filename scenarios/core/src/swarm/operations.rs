@@ -1,12 +1,13 @@
 //! Prepares configurations for operations, and places generated faults around a user's own steps.
 
-use faultline_types::random::{Purpose, Random};
+use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
 use crate::expect::{Bound, Gauge};
 use crate::operation::Operation;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
+use crate::workload::TopicSpec;
 
 /// RNG stream of a configuration for its standby and replacement brokers.
 const STREAM: u64 = 10;
@@ -31,6 +32,28 @@ pub(super) fn add_spares(scenario: &mut Scenario, config_number: u64) {
         let counts = scenario.expect.steady_state.iter_mut().filter(|(gauge, _)| *gauge == Gauge::Brokers);
         counts.for_each(|(_, bound)| *bound = running);
     }
+}
+
+/// Gives the topics of some generated clusters their own `cleanup.policy`, which permits steps to delete their records.
+pub(super) fn allow_purges(scenario: &mut Scenario, config_number: u64) {
+    let is_compacted = scenario.cluster.kafka.brokers.iter().any(|broker| broker.config.log_cleanup_policy.compacts);
+    let workload = &mut scenario.workload;
+    // Exactly-once processing has no meaning for deleted input.
+    let is_suitable = workload.named_topics.is_empty() && workload.transforms().next().is_none() && !is_compacted;
+    if !is_suitable || workload.topics == 0 || !Random::new(config_number, Purpose::World, named("purges")).chance(1, 6)
+    {
+        return;
+    }
+
+    let spec = |topic| TopicSpec {
+        name: workload.topic_name(topic),
+        partitions: workload.partitions,
+        replication_factor: workload.replication_factor,
+        assignment: Vec::new(),
+        properties: [("cleanup.policy".to_owned(), "delete".to_owned())].into(),
+    };
+    let topics = workload.all_topics().map(spec).collect();
+    workload.set_topics(topics);
 }
 
 /// Moves generated faults together, so that the first starts shortly before or during one of the scenario's steps. One

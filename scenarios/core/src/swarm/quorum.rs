@@ -24,8 +24,7 @@ pub(super) fn generate(quorum: &mut Quorum, hosts: &[HostId], random: &mut Rando
     // The shorter the session, the more faults outlast it.
     (config.heartbeat_interval_ms, config.session_timeout_ms) =
         *random.pick(&[(2_000, 9_000), (2_000, 9_000), (1_000, 4_500), (2_000, 18_000)]);
-    config.max_idle_interval_ms = *random.pick(&[500, 500, 100, 2_000]);
-    config.append_linger_ms = *random.pick(&[25, 25, 0]);
+    super::settings::pick(config, &["metadata.max.idle.interval.ms", "controller.quorum.append.linger.ms"], random);
 }
 
 /// Resets ZooKeeper-only broker options, so that they are not written to scenario files.

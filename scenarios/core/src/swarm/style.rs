@@ -9,6 +9,7 @@ use faultline_types::time::Span;
 use super::{Profile, faults};
 use crate::chaos::ChaosProfile;
 use crate::choice::server_hosts;
+use crate::deployment::ProcessKind;
 use crate::fault::{Fault, HostSelector, Unsynced};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -46,6 +47,25 @@ pub(super) fn chaos(profile: Profile, configuration: &Scenario, seed: u64) -> Ch
         chaos.operations = DENSE_OPERATIONS;
     }
     chaos
+}
+
+/// Stops all producers for longer than a short retention of offsets, which new records would keep from expiring.
+pub(super) fn add_idle_period(generated: &mut Vec<Planned>, configuration: &Scenario, seed: u64) {
+    let random = &mut Random::new(seed, Purpose::Schedule, named("idle period"));
+    let Some(at) = generated.iter().map(|planned| planned.at).min() else { return };
+    if !configuration.cluster.kafka.brokers.iter().any(|it| it.config.offsets_retention_minutes == 1)
+        || random.chance(1, 2)
+    {
+        return;
+    }
+
+    let phase = configuration.phases.faults;
+    let length = Span::from_secs(random.within(70, 100)).min(phase);
+    // The other faults begin at any time within it.
+    let at = at.saturating_sub(Span::from_ms(random.below(length.as_ms().max(1)))).min(phase - length);
+    for client in configuration.deployment().clients().filter(|it| matches!(it.kind, ProcessKind::Producer { .. })) {
+        generated.push(Planned::new(at, length, Fault::Kill { process: client.selector() }));
+    }
 }
 
 /// In some schedules, loses the host of one server permanently, during or after the other faults.

@@ -243,8 +243,8 @@ fn schedules_with_operations_can_be_written_as_files_and_use_every_kind_of_step(
     }
     let all = crate::operation::table::StepKind::ALL.iter().map(|kind| kind.word);
     let unused: Vec<_> = all.filter(|word| !words.contains(word)).collect();
-    // No procedure generates `delete-records`. The other two are parts of other steps.
-    assert_eq!(unused, ["remove-broker", "delete-records", "wait"]);
+    // These two are parts of other steps.
+    assert_eq!(unused, ["remove-broker", "wait"]);
 }
 
 #[test]

@@ -89,6 +89,10 @@ const FAULTS: &[(&str, &str)] = &[
         "fault: flow-loss, from: k1, flows: 30%, packets: 50%",
         "30% of the connections lose 50% of their packets on k1 -> all others",
     ),
+    (
+        "fault: flow-delay, from: k1, flows: 30%, delay: 2s",
+        "30% of the connections are delayed by 2s on k1 -> all others",
+    ),
     ("fault: flap, from: k1, down: 1s, up: 2s, ports: [9092]", "flap k1 -> all others, port 9092: 1s down, 2s up"),
     ("fault: route-lost, from: k1, to: frankfurt, kind: prohibit", "route lost (prohibit) k1 -> frankfurt"),
     ("fault: link-down, host: k1", "link down at k1"),

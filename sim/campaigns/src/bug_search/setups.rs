@@ -47,6 +47,8 @@ pub fn of(defect: Defect) -> Setup {
         | Defect::OwnedSurvivesReset
         | Defect::FetchDuringRevocation
         | Defect::EpochZeroRefused
+        | Defect::ExpiryRetryEndsSession
+        | Defect::OffsetsReadTooEarly
         | Defect::StableFetchTimesOut => Setup::generated(Applications),
         Defect::UnfenceNeedsLogEnd | Defect::ObserverAheadOfQuorum => {
             Setup::generated(Everything).with(&[("kafka.version", "3.9.1")])

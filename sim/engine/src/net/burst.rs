@@ -16,8 +16,8 @@ impl Network {
     pub(crate) fn netems(&self, path: Path, packet: &Header) -> impl Iterator<Item = (&Netem, Option<RuleId>)> {
         let pair = self.pair(path);
         let shapers = self.routes[pair.route as usize].iter().flat_map(|route| &route.shapers);
-        let rules = pair.netems.iter().filter_map(|id| match &self.rules[id].rule {
-            rule @ super::Rule { effect: Effect::Netem(netem), .. } if rule.is_for(packet) => Some((netem, Some(*id))),
+        let rules = pair.netems.iter().filter_map(|id| match &self.rules[id].rule.effect {
+            Effect::Netem(netem) if self.rules[id].is_for(packet, self.seed) => Some((netem, Some(*id))),
             _ => None,
         });
         shapers.map(|at| (&self.shapers[*at as usize].netem, None)).chain(rules)
@@ -61,7 +61,7 @@ impl Network {
         let by_rule = pair.filters.iter().chain(&pair.netems).copied().find(|id| {
             let active = self.rules.get_mut(id).expect("a pair refers to active rules");
             match &active.rule.effect {
-                _ if !active.rule.is_for(packet) => false,
+                _ if !active.is_for(packet, self.seed) => false,
                 Effect::Netem(netem) => {
                     active.states[if netem.shared { 0 } else { usize::from(path.from.0) }].destroys(netem, random)
                 }

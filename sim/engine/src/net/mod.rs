@@ -127,6 +127,14 @@ struct ActiveRule {
     rule: Rule,
     /// One netem state per sending host, as on its interface. A shared netem uses only the first.
     states: Vec<NetemState>,
+    /// The share of connections to which a netem applies, if not to all.
+    flows: Option<netem::Ppm>,
+}
+
+impl ActiveRule {
+    fn is_for(&self, packet: &Header, seed: u64) -> bool {
+        self.rule.is_for(packet) && self.flows.is_none_or(|flows| flow_hash(packet.flow, seed) < flows.threshold())
+    }
 }
 
 /// The network.
@@ -208,8 +216,13 @@ impl Network {
             pair.refresh(&self.routes);
         }
         let states = if let Effect::Netem(_) = rule.effect { self.hosts } else { 0 };
-        self.rules.insert(id, ActiveRule { rule, states: vec![NetemState::default(); states] });
+        self.rules.insert(id, ActiveRule { rule, states: vec![NetemState::default(); states], flows: None });
         id
+    }
+
+    /// Limits an active netem rule to a share of the connections.
+    pub(crate) fn limit_to_flows(&mut self, id: RuleId, flows: netem::Ppm) {
+        self.rules.get_mut(&id).expect("the rule is active").flows = Some(flows);
     }
 
     /// Removes a rule. Returns whether it was active.
@@ -357,7 +370,7 @@ impl Network {
         for id in &pair.netems {
             let active = self.rules.get_mut(id).expect("a pair refers to active rules");
             let Effect::Netem(netem) = &active.rule.effect else { continue };
-            if !active.rule.is_for(packet) {
+            if !active.is_for(packet, self.seed) {
                 continue;
             }
             let state = &mut active.states[if netem.shared { 0 } else { usize::from(path.from.0) }];

@@ -126,6 +126,9 @@ fn network(fault: Option<&Fault>, name: &str, scope: &FaultScope) -> Option<Netw
         Some(Fault::RouteLost { .. }) => (LinkEffect::Cut, "no route".to_owned()),
         Some(Fault::MtuHole { above, .. }) => (LinkEffect::Filtered, format!("packets over {above} B dropped")),
         Some(Fault::Impair { netem, .. }) => (LinkEffect::Slow, netem.text()),
+        Some(Fault::FlowDelay { flows, delay, .. }) => {
+            (LinkEffect::Slow, format!("delay +{delay} on {flows} of connections"))
+        }
         Some(Fault::FlowLoss { flows, packets, .. }) => {
             (LinkEffect::Slow, format!("loss {packets} on {flows} of connections"))
         }

@@ -231,6 +231,7 @@ impl Wording<'_> {
             }
             Fault::Flap { .. } => format!("{link} flapped"),
             Fault::MtuHole { .. } => format!("{link} dropped large packets"),
+            Fault::FlowDelay { .. } => format!("{link} delayed some connections"),
             Fault::FlowLoss { .. } => format!("{link} lost packets"),
             Fault::Impair { .. } => match fault.kind() {
                 "loss" | "corrupt" => format!("{link} lost packets"),

@@ -9,7 +9,7 @@ use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
 use faultline_cluster::zk::server::Ensemble;
 use faultline_engine::disk::DiskFault;
-use faultline_engine::kernel::Simulation;
+use faultline_engine::kernel::{self, Simulation};
 use faultline_engine::net::netem::Netem;
 use faultline_engine::net::rule::{Effect, PortFilter, Rule, RuleId};
 use faultline_scenario::Scenario;
@@ -86,7 +86,11 @@ impl Injector {
                 }
                 scope.hosts.iter().map(|host| Undo::Boot(*host)).collect()
             }
-            Fault::FillDisk { leave, .. } => self.fill_disks(*leave, &scope.hosts, sim),
+            Fault::FillDisk { leave, .. } => {
+                let mut undo = self.fill_disks(*leave, &scope.hosts, sim);
+                undo.extend(offline_dirs(&scope.hosts, scenario, deployment));
+                undo
+            }
             Fault::SlowDisk { .. } | Fault::DiskRate { .. } | Fault::StallDisk { .. } | Fault::FailDisk { .. } => {
                 apply_to_disks(fault, &scope.hosts, scenario, deployment, sim)
             }
@@ -98,6 +102,7 @@ impl Injector {
             | Fault::Impair { .. }
             | Fault::MtuHole { .. }
             | Fault::FlowLoss { .. }
+            | Fault::FlowDelay { .. }
             | Fault::Flap { .. }
             | Fault::RouteLost { .. }
             | Fault::LinkDown { .. }
@@ -121,6 +126,14 @@ impl Injector {
             Fault::MtuHole { above, .. } => rules(Effect::Above(*above)),
             Fault::FlowLoss { flows, packets, .. } => {
                 rules(Effect::Flows { flows: convert::ppm(*flows), packets: convert::ppm(*packets) })
+            }
+            Fault::FlowDelay { flows, delay, .. } => {
+                let netem = convert::netem(&faultline_scenario::netem::Netem::delay(*delay));
+                let added = add_rules(sim, &scope.links, &ports, Effect::Netem(netem));
+                for rule in &added {
+                    kernel::flows::limit(sim, *rule, convert::ppm(*flows));
+                }
+                vec![Undo::Rules(added)]
             }
             Fault::RouteLost { .. } => rules(Effect::NoRoute),
             Fault::LinkDown { host: _ } => {
@@ -331,13 +344,12 @@ fn apply_to_disks(
                 let Some((process, dir)) = found else { continue };
                 sim.set_dir_failing(process, dir, true);
                 undo.push(Undo::Dir(process, dir));
-                undo.extend(
-                    (scenario.supervisor != faultline_scenario::scenario::Restart::Never)
-                        .then_some(Undo::OfflineDir(process)),
-                );
             }
         }
         _ => {}
+    }
+    if matches!(fault, Fault::FailDisk { .. }) {
+        undo.extend(offline_dirs(hosts, scenario, deployment));
     }
     for undo in &undo {
         if let Undo::Disk(host, fault) = undo {
@@ -345,6 +357,19 @@ fn apply_to_disks(
         }
     }
     undo
+}
+
+/// Returns the restarts that end a disk fault. A broker keeps a failed log directory offline until its next start.
+fn offline_dirs(hosts: &[HostId], scenario: &Scenario, deployment: &Deployment) -> Vec<Undo> {
+    if scenario.supervisor == faultline_scenario::scenario::Restart::Never {
+        return Vec::new();
+    }
+    // A broker with a single directory exits by itself.
+    let with_several = scenario.cluster.kafka.brokers.iter().filter(|it| it.config.log_dirs.paths().len() > 1);
+    let processes =
+        with_several.flat_map(|it| deployment.broker(it.id).into_iter().chain(deployment.replacement(it.id)));
+    let is_hit = |id: &ProcessId| deployment.process(*id).is_some_and(|it| hosts.contains(&it.host));
+    processes.filter(is_hit).map(Undo::OfflineDir).collect()
 }
 
 /// Adds one rule per sender, covering exactly the given links. With a shared netem, senders that have the same

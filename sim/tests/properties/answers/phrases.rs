@@ -21,6 +21,7 @@ const LASTING: &[&str] = &[
     "rate ROUTE 200kbit",
     "slot ROUTE min=100ms max=900ms",
     "mtu-hole ROUTE 1000B",
+    "flow-delay ROUTE flows=40% delay=2s",
     "flow-loss ROUTE flows=40% packets=100%",
     "flap ROUTE down=8s up=4s",
     "route-lost ROUTE",

@@ -8,7 +8,7 @@ use faultline_scenario::schedule::{Planned, Schedule, Timed};
 use faultline_scenario::swarm::Case;
 use faultline_scenario::workload::ClientGroup;
 use faultline_types::id::Group;
-use faultline_types::kafka::config::{ConsumerConfig, OffsetReset, Text};
+use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, OffsetReset, Text};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
@@ -22,6 +22,13 @@ pub(crate) fn adapt(case: &mut Case) {
     let mut random = Random::new(case.seeds.faults, Purpose::World, STREAM);
     add_group(case, &mut random);
     add_faults(case, &mut random);
+
+    // The adapter does not run Kafka's expiry of offsets.
+    let default = BrokerConfig::default();
+    for broker in &mut Arc::make_mut(&mut case.scenario).cluster.kafka.brokers {
+        broker.config.offsets_retention_minutes = default.offsets_retention_minutes;
+        broker.config.offsets_retention_check_interval_ms = default.offsets_retention_check_interval_ms;
+    }
 }
 
 /// Restarts, kills and pauses members shortly after other faults begin, so that rebalances overlap with failovers.

@@ -85,6 +85,9 @@ impl GroupCoordinator {
         host: &Host<'_, '_>,
         name: &Group,
     ) -> Option<ChunkedMap<TopicPartition, Stored>> {
+        if !self.defects.has(Defect::OffsetsReadTooEarly) {
+            return None;
+        }
         let id = self.partition_of(name);
         let log = self.appends.runtime.as_ref()?.uncommitted_logs.get(&id.partition)?;
         let (high_watermark, _) = host.replicas.committed_and_end(id)?;

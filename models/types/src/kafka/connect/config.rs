@@ -4,6 +4,8 @@ use super::choices::{MirrorMode, SyncLocation, Tolerance};
 use super::name_filter::NameFilter;
 use super::replication_policy::ReplicationPolicy;
 use super::selection::{NARROW_EXCLUSIONS, mirrors_internal_suffix};
+use crate::draw::Draw::{Always, Between, Coupled, Never, OneOf};
+use crate::draw::{GIVEN, HARMFUL, SUPERSEDED};
 use crate::kafka::bootstrap::BOOTSTRAP_BROKERS;
 use crate::kafka::config::{Acks, ConsumerConfig, OffsetReset, ProducerConfig};
 use crate::kafka::kraft::rules::KraftRelease;
@@ -19,83 +21,93 @@ options! {
     /// `WorkerConfig`, `MirrorConnectorConfig`).
     pub struct ConnectConfig {
         /// Maximum number of tasks; partitions are assigned to them round-robin.
-        tasks_max: u16 = 1, "tasks.max" in 1..=MAX_TASKS;
+        tasks_max: u16 = 1, "tasks.max" in 1..=MAX_TASKS => Always(&[1, 1, 2, 3, 5]);
         /// Topics to mirror (`DefaultTopicFilter`).
-        topics: NameFilter = NameFilter::new(".*"), "topics";
+        topics: NameFilter = NameFilter::new(".*"), "topics" => GIVEN;
         /// Topics to exclude from mirroring.
-        topics_exclude: NameFilter = NameFilter::new(r".*[\-\.]internal, .*\.replica, __.*"), "topics.exclude";
+        topics_exclude: NameFilter = NameFilter::new(r".*[\-\.]internal, .*\.replica, __.*"), "topics.exclude" => GIVEN;
         /// The naming policy for remote topics. Topics that keep their names may be mirrored in one direction only.
-        replication_policy_class: ReplicationPolicy = ReplicationPolicy::Default, "replication.policy.class";
+        replication_policy_class: ReplicationPolicy = ReplicationPolicy::Default, "replication.policy.class" => GIVEN;
         /// Source consumer groups whose offsets are translated (`DefaultGroupFilter`).
-        groups: NameFilter = NameFilter::new(".*"), "groups";
+        groups: NameFilter = NameFilter::new(".*"), "groups" => GIVEN;
         /// Groups to exclude from translation.
-        groups_exclude: NameFilter = NameFilter::new("console-consumer-.*, connect-.*, __.*"), "groups.exclude";
+        groups_exclude: NameFilter = NameFilter::new("console-consumer-.*, connect-.*, __.*"), "groups.exclude"
+            => GIVEN;
         /// Whether the connector looks for new consumer groups after its start.
-        refresh_groups_enabled: bool = true, "refresh.groups.enabled";
+        refresh_groups_enabled: bool = true, "refresh.groups.enabled" => HARMFUL;
         /// Interval between group refreshes; zero or negative disables them.
-        refresh_groups_interval_seconds: i32 = 600, "refresh.groups.interval.seconds";
+        refresh_groups_interval_seconds: i32 = 600, "refresh.groups.interval.seconds" => Between(10, 120);
         /// Replication factor of the topics created on the target.
-        replication_factor: u16 = 2, "replication.factor" in 1..=32_767;
+        replication_factor: u16 = 2, "replication.factor" in 1..=32_767 => Coupled;
         /// Interval at which a task commits the source offsets up to which all records are acknowledged.
-        offset_flush_interval_ms: u32 = 60_000, "offset.flush.interval.ms" in 1..=2_147_483_647;
+        offset_flush_interval_ms: u32 = 60_000, "offset.flush.interval.ms" in 1..=2_147_483_647
+            => Always(&[60_000, 60_000, 10_000, 1_000]);
         /// Number of records mirrored between two offset syncs, which are used to translate group offsets.
-        offset_lag_max: u64 = 100, "offset.lag.max" in 0..=2_147_483_647u64;
+        offset_lag_max: u64 = 100, "offset.lag.max" in 0..=2_147_483_647u64 => Coupled;
         /// Whether the offsets of the source's consumer groups are translated.
-        emit_checkpoints_enabled: bool = true, "emit.checkpoints.enabled";
+        emit_checkpoints_enabled: bool = true, "emit.checkpoints.enabled" => GIVEN;
         /// Interval between checkpoints.
-        emit_checkpoints_interval_seconds: u32 = 60, "emit.checkpoints.interval.seconds" in 1..=2_147_483;
+        emit_checkpoints_interval_seconds: u32 = 60, "emit.checkpoints.interval.seconds" in 1..=2_147_483 => Coupled;
         /// Whether translated offsets are committed for the same group on the target, as long as that group has no
         /// members there.
-        sync_group_offsets_enabled: bool = false, "sync.group.offsets.enabled";
+        sync_group_offsets_enabled: bool = false, "sync.group.offsets.enabled" => Coupled;
         /// Interval between group offset syncs.
-        sync_group_offsets_interval_seconds: u32 = 60, "sync.group.offsets.interval.seconds" in 1..=2_147_483;
+        sync_group_offsets_interval_seconds: u32 = 60, "sync.group.offsets.interval.seconds" in 1..=2_147_483
+            => Coupled;
         /// Whether heartbeats are written to the source's `heartbeats` topic.
-        emit_heartbeats_enabled: bool = true, "emit.heartbeats.enabled";
+        emit_heartbeats_enabled: bool = true, "emit.heartbeats.enabled" => OneOf(&["false"]);
         /// Interval between heartbeat records.
-        emit_heartbeats_interval_seconds: u32 = 1, "emit.heartbeats.interval.seconds" in 1..=2_147_483;
+        emit_heartbeats_interval_seconds: u32 = 1, "emit.heartbeats.interval.seconds" in 1..=2_147_483 => Coupled;
         /// Whether the `heartbeats` topic is mirrored regardless of `topics`.
-        heartbeats_replication_enabled: bool = true, "heartbeats.replication.enabled";
+        heartbeats_replication_enabled: bool = true, "heartbeats.replication.enabled" => OneOf(&["false"]);
         /// Time the group coordinator waits for a worker's heartbeat.
-        session_timeout_ms: u32 = 10_000, "session.timeout.ms" in 1..=3_600_000;
+        session_timeout_ms: u32 = 10_000, "session.timeout.ms" in 1..=3_600_000 => Coupled;
         /// Interval between a worker's heartbeats to the coordinator.
-        heartbeat_interval_ms: u32 = 3_000, "heartbeat.interval.ms" in 1..=3_600_000;
+        heartbeat_interval_ms: u32 = 3_000, "heartbeat.interval.ms" in 1..=3_600_000 => Coupled;
         /// Time a rebalance waits for workers to join.
-        rebalance_timeout_ms: u32 = 60_000, "rebalance.timeout.ms" in 1..=3_600_000;
+        rebalance_timeout_ms: u32 = 60_000, "rebalance.timeout.ms" in 1..=3_600_000
+            => Always(&[60_000, 60_000, 15_000]);
         /// Time for which a departed worker's tasks are withheld in case it returns.
-        scheduled_rebalance_max_delay_ms: u32 = 300_000, "scheduled.rebalance.max.delay.ms" in 0..=2_147_483_647;
+        scheduled_rebalance_max_delay_ms: u32 = 300_000, "scheduled.rebalance.max.delay.ms" in 0..=2_147_483_647
+            => Always(&[300_000, 60_000, 10_000, 10_000, 0]);
         /// Time a stopping task may take to finish its in-flight records.
-        task_shutdown_graceful_timeout_ms: u32 = 5_000, "task.shutdown.graceful.timeout.ms" in 0..=3_600_000;
+        task_shutdown_graceful_timeout_ms: u32 = 5_000, "task.shutdown.graceful.timeout.ms" in 0..=3_600_000
+            => Between(1_000, 10_000);
         /// The reaction to a record that cannot be written to the target.
-        errors_tolerance: Tolerance = Tolerance::None, "errors.tolerance";
+        errors_tolerance: Tolerance = Tolerance::None, "errors.tolerance" => HARMFUL;
         /// The cluster that holds the offset syncs.
-        offset_syncs_topic_location: SyncLocation = SyncLocation::Source, "offset-syncs.topic.location";
+        offset_syncs_topic_location: SyncLocation = SyncLocation::Source, "offset-syncs.topic.location" => Coupled;
         /// Replication factor of the offset syncs. Like the next three, it is capped at the number of brokers.
-        offset_syncs_topic_replication_factor: u16 = 3, "offset-syncs.topic.replication.factor" in 1..=32_767;
+        offset_syncs_topic_replication_factor: u16 = 3, "offset-syncs.topic.replication.factor" in 1..=32_767
+            => Never("fewer replicas only repeat the losses of a weak topic");
         /// Replication factor of the checkpoints.
-        checkpoints_topic_replication_factor: u16 = 3, "checkpoints.topic.replication.factor" in 1..=32_767;
+        checkpoints_topic_replication_factor: u16 = 3, "checkpoints.topic.replication.factor" in 1..=32_767
+            => Never("fewer replicas only repeat the losses of a weak topic");
         /// Replication factor of the heartbeats.
-        heartbeats_topic_replication_factor: u16 = 3, "heartbeats.topic.replication.factor" in 1..=32_767;
+        heartbeats_topic_replication_factor: u16 = 3, "heartbeats.topic.replication.factor" in 1..=32_767
+            => Never("fewer replicas only repeat the losses of a weak topic");
         /// Replication factor of the source offsets.
-        offset_storage_replication_factor: u16 = 3, "offset.storage.replication.factor" in 1..=32_767;
+        offset_storage_replication_factor: u16 = 3, "offset.storage.replication.factor" in 1..=32_767
+            => Never("fewer replicas only repeat the losses of a weak topic");
         /// Whether the connector looks for new topics and partitions after its start.
-        refresh_topics_enabled: bool = true, "refresh.topics.enabled";
+        refresh_topics_enabled: bool = true, "refresh.topics.enabled" => HARMFUL;
         /// Interval between topic refreshes; zero or negative disables them.
-        refresh_topics_interval_seconds: i32 = 600, "refresh.topics.interval.seconds";
+        refresh_topics_interval_seconds: i32 = 600, "refresh.topics.interval.seconds" => Between(10, 120);
         /// Whether workers in dedicated mode can reach their leader, which alone may reconfigure tasks (KIP-710).
-        internal_rest: bool = false, "dedicated.mode.enable.internal.rest";
+        internal_rest: bool = false, "dedicated.mode.enable.internal.rest" => OneOf(&["true"]);
         /// The way in which the connectors are run. It is not a Kafka property, and neither are those below.
-        deployment_mode: MirrorMode = MirrorMode::Dedicated, "deployment.mode";
+        deployment_mode: MirrorMode = MirrorMode::Dedicated, "deployment.mode" => Coupled;
         /// Mean time that a restarted worker needs before it connects. Each start varies it by up to a third.
-        deployment_start_up_ms: u32 = 0, "deployment.start.up.ms" in 0..=3_600_000;
+        deployment_start_up_ms: u32 = 0, "deployment.start.up.ms" in 0..=3_600_000 => Always(&[0, 3_000, 15_000]);
         /// Whether an operator restarts failed tasks, as Strimzi's `autoRestart` does.
-        deployment_auto_restart: bool = false, "deployment.auto.restart";
+        deployment_auto_restart: bool = false, "deployment.auto.restart" => OneOf(&["true"]);
         /// Most successive restarts of failed tasks (`maxRestarts`).
-        deployment_max_restarts: Option<u32> = None, "deployment.max.restarts";
+        deployment_max_restarts: Option<u32> = None, "deployment.max.restarts" => HARMFUL;
         /// Source topics that were created after the connector started, so that it has yet to find them.
-        deployment_new_topics: NameFilter = NameFilter::new(""), "deployment.new.topics";
+        deployment_new_topics: NameFilter = NameFilter::new(""), "deployment.new.topics" => GIVEN;
         /// Whether the checkpoint connector has the source connector's replication policy and offset syncs. Otherwise
         /// it translates no usable offset.
-        deployment_connectors_agree: bool = true, "deployment.connectors.agree";
+        deployment_connectors_agree: bool = true, "deployment.connectors.agree" => HARMFUL;
     }
 }
 
@@ -120,13 +132,13 @@ options! {
     /// heartbeats. An unset option takes its value from the flow's own worker.
     pub struct SourceWorkerConfig {
         /// See [`ConnectConfig::session_timeout_ms`].
-        session_timeout_ms: Option<u32> = None, "session.timeout.ms";
+        session_timeout_ms: Option<u32> = None, "session.timeout.ms" => SUPERSEDED;
         /// See [`ConnectConfig::heartbeat_interval_ms`].
-        heartbeat_interval_ms: Option<u32> = None, "heartbeat.interval.ms";
+        heartbeat_interval_ms: Option<u32> = None, "heartbeat.interval.ms" => SUPERSEDED;
         /// See [`ConnectConfig::rebalance_timeout_ms`].
-        rebalance_timeout_ms: Option<u32> = None, "rebalance.timeout.ms";
+        rebalance_timeout_ms: Option<u32> = None, "rebalance.timeout.ms" => SUPERSEDED;
         /// See [`ConnectConfig::scheduled_rebalance_max_delay_ms`].
-        scheduled_rebalance_max_delay_ms: Option<u32> = None, "scheduled.rebalance.max.delay.ms";
+        scheduled_rebalance_max_delay_ms: Option<u32> = None, "scheduled.rebalance.max.delay.ms" => SUPERSEDED;
     }
 }
 

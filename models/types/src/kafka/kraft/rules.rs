@@ -80,6 +80,8 @@ const MORE_OF_KRAFT: &[Defect] = &[
     Defect::SingleVoterCommitsEarly,
     Defect::QuorumOnWallClock,
     Defect::StaleElrIndex,
+    Defect::ExpiryRetryEndsSession,
+    Defect::OffsetsReadTooEarly,
 ];
 
 /// Returns whether a bug exists only in KRaft mode.

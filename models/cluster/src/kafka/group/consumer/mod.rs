@@ -12,6 +12,7 @@ mod topic_ids;
 use std::sync::Arc;
 
 use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::defect::Defect;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::kafka::group::consumer::{ConsumerGroupState, ConsumerMember, MemberState};
 use faultline_types::kafka::group::events::MembershipEvent;
@@ -152,7 +153,9 @@ impl GroupCoordinator {
     /// Repeats an expiry whose write has timed out. The retry has the key of the session's timer, so it cuts the new
     /// session short if the member has rejoined meanwhile (`CoordinatorTimer.schedule`).
     pub(super) fn retry_session_expiry(&mut self, host: &Host<'_, '_>, name: &Group, id: MemberId) {
-        if let Some(group) = self.groups.get_mut(name).and_then(|group| group.consumer.as_mut()) {
+        if let Some(group) = self.groups.get_mut(name).and_then(|group| group.consumer.as_mut())
+            && (self.defects.has(Defect::ExpiryRetryEndsSession) || !group.sessions.contains_key(&id))
+        {
             group.sessions.insert(id, host.ctx.now + TIMER_RETRY);
         }
     }

@@ -68,7 +68,8 @@ fn full_heartbeat(member: MemberId, member_epoch: i32, owned: &[TopicPartition])
 impl Cluster {
     fn of_release(release: &str) -> Self {
         let rules = KraftRelease::parse(release).expect("a modelled release").rules();
-        let mut cluster = Self::new(Defects::NONE, &[]);
+        let mut cluster =
+            Self::new(Defects::NONE.with(Defect::ExpiryRetryEndsSession).with(Defect::OffsetsReadTooEarly), &[]);
         for id in 0..2 {
             if let (true, Node::Broker(broker)) = (rules.coordinator_runtime, cluster.harness.process_mut(id)) {
                 broker.groups = broker.groups.clone().with_runtime(rules, Span::ZERO);
