@@ -80,23 +80,27 @@ fn an_impairment_is_split_around_one_that_it_cannot_be_combined_with() {
 
 #[test]
 fn nearly_all_generated_schedules_plan_whole_and_stay_valid() {
+    use faultline_scenario::fault::Fault;
     use faultline_scenario::swarm::{Configuration, Profile, Swarm};
 
     let scenario = Scenario::parse("s.yaml", include_str!("../../../tests/external/lab/scenarios/seeds/cluster.yaml"));
     let scenario = scenario.expect("it is valid");
     let inventory = Inventory::parse("h.yaml", &draft(&scenario, Transport::Ssh)).expect("a draft is valid");
     let swarm = Swarm { base: scenario, profile: Profile::Everything, configuration: Configuration::Kept };
-    let mut refusals = Vec::new();
     for seed in 0..50 {
         let case = swarm.case(seed);
         let (fitted, plan) = planned(&case.schedule.written_into(&case.scenario), seed, &inventory);
         let applied = plan::as_applied(&fitted.schedule, &plan).written_into(&fitted.scenario);
         assert!(Scenario::parse("s.yaml", &applied.to_yaml()).is_ok(), "{seed}: {}", applied.to_yaml());
-        if !plan.refused.is_empty() {
-            refusals.push(plan.refused);
+        // A cut replaces a failed lookup, unless a host looks up its own name.
+        let deployment = fitted.scenario.deployment();
+        for refusal in &plan.refused {
+            let timed = fitted.schedule.faults.iter().find(|timed| timed.id == refusal.fault).unwrap();
+            let is_own_name =
+                matches!(timed.fault, Fault::Dns { host, name, .. } if host.fixed(&deployment) == Some(name));
+            assert!(is_own_name, "{seed}: {refusal:?}");
         }
     }
-    assert!(refusals.len() <= 2, "{refusals:#?}");
 }
 
 #[test]
