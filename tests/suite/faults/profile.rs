@@ -1,6 +1,7 @@
 //! The random faults of `stretch-cluster` are severe enough to reach interesting states, and violate no invariant.
 
 use std::sync::LazyLock;
+use std::thread;
 
 use models::invariants::Coverage;
 use sim::judge::Judgement;
@@ -14,6 +15,12 @@ const EXCLUDED_STATE: &str = "unclean election";
 
 /// The results of the first seeds, which all pass. Tests share them, so that each seed runs once.
 pub(crate) static STRETCH_CLUSTER: LazyLock<Vec<Judgement>> = LazyLock::new(|| {
+    // The gate counts events by thread name, and any of the tests may be the first to get here.
+    let thread = thread::Builder::new().name("faults::profile::STRETCH_CLUSTER".to_owned());
+    thread.spawn(run_first_seeds).expect("the thread starts").join().expect("the seeds pass")
+});
+
+fn run_first_seeds() -> Vec<Judgement> {
     let scenario = light("stretch-cluster");
     let passing = |seed| {
         let finished = run(&scenario, seed);
@@ -21,7 +28,7 @@ pub(crate) static STRETCH_CLUSTER: LazyLock<Vec<Judgement>> = LazyLock::new(|| {
         finished.judgement
     };
     (0..sweeps::either(10, 30)).map(passing).collect()
-});
+}
 
 #[test]
 fn each_state_is_reached_by_a_tenth_of_the_seeds_without_a_violation() {
