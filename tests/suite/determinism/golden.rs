@@ -17,7 +17,7 @@ const LIGHT: &[(&str, u64, u64)] = &[
     ("three-zookeepers-2-1", 3, 0xfd4a_9588_f7d7_87f7),
     ("dynamic-quorum-without-volumes", 1, 0x08ca_f5ea_2cb7_d839),
     ("consumer-group-wan-cut", 1, 0x9539_19fd_cd18_897d),
-    ("two-sites-witness", 1, 0x7649_586f_02e8_f006),
+    ("two-sites-witness", 1, 0x6252_89a5_ca39_deae),
     ("mirror-wan-cut", 1, 0x6fa2_4ac4_7106_55d2),
     ("unclean-election-loss", 0, 0x9b39_50fa_2123_d9e5),
 ];

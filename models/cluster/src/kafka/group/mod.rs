@@ -309,6 +309,11 @@ impl GroupCoordinator {
     fn appended(&mut self, host: &mut Host<'_, '_>, append: u64, error: ErrorCode, base_offset: Option<u64>) {
         self.finish(host, append, error, base_offset);
         self.release(host, append, error);
+
+        let Some(runtime) = &mut self.appends.runtime else { return };
+        for (next, distance) in runtime.take_batched(append) {
+            self.appended(host, next, error, base_offset.map(|base| base + distance));
+        }
     }
 
     /// Takes the action that is pending for an append.

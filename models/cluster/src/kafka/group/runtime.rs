@@ -71,6 +71,8 @@ struct Waiting {
 /// Writes that wait for the end of the linger time (`CoordinatorBatch`), each with the id of its append.
 #[derive(Clone, Debug, Hash)]
 struct Batch {
+    /// The wall-clock time of the first write, in milliseconds.
+    began_ms: u64,
     until: Instant,
     writes: Vec<(u64, Arc<[CoordinatorRecord]>)>,
 }
@@ -98,6 +100,8 @@ pub(super) struct Runtime {
     /// The partition and base offset of each append whose result the replica has not reported. With `flush.messages`,
     /// the high watermark may pass one during its fsync, which in Kafka blocks the coordinator's thread.
     unreported: ChunkedMap<u64, (u16, u64)>,
+    /// The later writes in the batch of such an append, each with the number of records before it.
+    batched: ChunkedMap<u64, Vec<(u64, u64)>>,
     /// The logs that were loaded with records above the high watermark, until those are committed.
     pub(super) uncommitted_logs: ChunkedMap<u16, Vec<Arc<RecordBatch>>>,
     pub(super) unloads: ChunkedMap<u16, QueuedUnload>,
@@ -119,6 +123,7 @@ impl Runtime {
             batches: ChunkedMap::new(),
             watched: Vec::new(),
             unreported: ChunkedMap::new(),
+            batched: ChunkedMap::new(),
             uncommitted_logs: ChunkedMap::new(),
             unloads: ChunkedMap::new(),
             newest: ChunkedMap::new(),
@@ -134,21 +139,39 @@ impl Runtime {
         records: Arc<[CoordinatorRecord]>,
         append: u64,
     ) {
-        let new = Batch { until: host.ctx.now + self.linger, writes: Vec::new() };
-        self.batches.entry(id.partition).or_insert(new).writes.push((append, records));
-        if self.linger == Span::ZERO {
+        let now_ms = host.ctx.wall.as_ns() / 1_000_000;
+        let new = Batch { began_ms: now_ms, until: host.ctx.now + self.linger, writes: Vec::new() };
+        let batch = self.batches.entry(id.partition).or_insert(new);
+        batch.writes.push((append, records));
+        // A write does not wait for a timer that is due by the wall clock (`maybeFlushCurrentBatch`).
+        if now_ms >= batch.began_ms + self.linger.as_ms() {
             self.flush(host, id.partition);
         }
     }
 
-    /// Appends the partition's batch to the log (`flushCurrentBatch`).
+    /// Appends the partition's writes as one record batch, so that they commit or fail together (`flushCurrentBatch`).
     pub(super) fn flush(&mut self, host: &mut Host<'_, '_>, partition: u16) {
-        for (append, records) in self.batches.remove(&partition).into_iter().flat_map(|batch| batch.writes) {
-            if let Some((_, end)) = host.replicas.committed_and_end(offsets_partition(partition)) {
-                self.await_report(append, partition, end);
+        let Some(batch) = self.batches.remove(&partition) else { return };
+        let mut writes = batch.writes.into_iter();
+        let (first, mut records) = writes.next().expect("a write begins each batch");
+        if writes.len() > 0 {
+            let mut all = records.to_vec();
+            for (append, own) in writes {
+                self.batched.entry(first).or_default().push((append, all.len() as u64));
+                all.extend_from_slice(&own);
             }
-            host.replicas.append_for_runtime(host.ctx, host.cache, offsets_partition(partition), records, append);
+            records = all.into();
         }
+
+        if let Some((_, end)) = host.replicas.committed_and_end(offsets_partition(partition)) {
+            self.await_report(first, partition, end);
+        }
+        host.replicas.append_for_runtime(host.ctx, host.cache, offsets_partition(partition), records, first);
+    }
+
+    /// Removes the writes that follow `first` in its record batch. Each has its distance from the base offset.
+    pub(super) fn take_batched(&mut self, first: u64) -> Vec<(u64, u64)> {
+        self.batched.remove(&first).unwrap_or_default()
     }
 
     /// Notes an append that the replica may have to fsync.
@@ -168,6 +191,11 @@ impl Runtime {
             Some(&(_, offset)) if offset < high_watermark && inspect::is_flushing(replicas) => Some(offset),
             _ => Some(high_watermark),
         }
+    }
+
+    /// Returns whether the partition has writes that are not in its log yet.
+    pub(super) fn is_lingering(&self, partition: u16) -> bool {
+        self.batches.contains_key(&partition)
     }
 
     /// Returns whether the partition has writes that are not committed.

@@ -19,6 +19,7 @@ use super::state::Member;
 use super::{GroupCoordinator, Host};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{ErrorCode, Origin, RecordBatch};
+use crate::kafka::replica::inspect;
 
 /// A function that is called after each input of any coordinator.
 pub type Listener = fn(&Event<'_>, &View<'_, '_, '_>);
@@ -66,6 +67,9 @@ pub struct LogView {
     leader_epoch: i32,
     high_watermark: u64,
     end: u64,
+    /// The base offset of the last batch.
+    last_batch: Option<u64>,
+    is_lingering: bool,
 }
 
 /// A topic in the broker's metadata.
@@ -125,10 +129,18 @@ impl View<'_, '_, '_> {
             self.coordinator.partitions.get(&partition)?;
             let id = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition };
             let (_, end) = self.host.replicas.committed_and_end(id)?;
-            let high_watermark =
-                self.coordinator.appends.runtime.as_ref()?.committed_offset(self.host.replicas, partition)?;
+            let runtime = self.coordinator.appends.runtime.as_ref()?;
+            let high_watermark = runtime.committed_offset(self.host.replicas, partition)?;
+            let last_batch = inspect::batch_at(self.host.replicas, id, end.saturating_sub(1)).map(|it| it.base_offset);
             let (_, leader_epoch) = self.host.replicas.leadership(id)?;
-            Some(LogView { partition, leader_epoch, high_watermark, end })
+            Some(LogView {
+                partition,
+                leader_epoch,
+                high_watermark,
+                end,
+                last_batch,
+                is_lingering: runtime.is_lingering(partition),
+            })
         };
         partitions.iter().filter_map(log).collect()
     }

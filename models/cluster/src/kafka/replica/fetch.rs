@@ -10,7 +10,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::ReplicaManager;
 use super::partition::Read;
-use super::session::{SessionPartition, WaitingFetch};
+use super::session::{Session, SessionPartition, WaitingFetch};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, FetchRequest, FetchResponse, FetchedPartition, Origin, Response};
 use crate::messages::Ctx;
@@ -33,8 +33,10 @@ struct Collected {
     is_away_from_end: bool,
     /// Number of partitions that `KafkaApis` has refused. Their errors wait for the other partitions.
     refused: usize,
-    /// The last partition that returned records. Partitions that did not fit into the response come after it.
-    stopped_after: Option<TopicPartition>,
+    /// Bytes of the incomplete batches with which Kafka fills a read up to its limit. Fetchers drop them.
+    partial_bytes: u64,
+    /// Whether a size limit has withheld records that a partition might have got if it had come first.
+    depends_on_order: bool,
 }
 
 impl Collected {
@@ -209,6 +211,9 @@ impl ReplicaManager {
             }
             collected.add(&known, read);
         }
+        if collected.depends_on_order && !is_stale {
+            collected = self.read_in_turn(ctx.now, cache, reader, &collected);
+        }
         if let Some(session) = self.shared.sessions.get_mut(id) {
             session.last_fetch = now;
         }
@@ -240,7 +245,25 @@ impl ReplicaManager {
                 collected.urgent = was_urgent;
             }
         }
-        collected
+        if collected.depends_on_order { self.read_in_turn(ctx.now, cache, reader, &collected) } else { collected }
+    }
+
+    /// Repeats a read in the session's order. Nearly all responses hold everything, so `first` was read in the cheaper
+    /// order of the ids.
+    fn read_in_turn(&mut self, now: Instant, cache: &MetadataCache, reader: Reader, first: &Collected) -> Collected {
+        let mut collected = Collected::default();
+        for known in self.shared.sessions.get(reader.session_id).map(Session::dirty_in_turn).unwrap_or_default() {
+            let mut read = self.read_one(now, cache, reader, &known, &mut collected);
+
+            // The follower's position has been recorded since the first read, and may have raised the high watermark.
+            if let Ok(index) = first.partitions.binary_search_by_key(&known.fetch.partition, |it| it.partition) {
+                read.high_watermark = first.partitions[index].high_watermark;
+            } else if let Some((unchanged, _)) = known.last_sent {
+                read.high_watermark = unchanged;
+            }
+            collected.add(&known, read);
+        }
+        Collected { urgent: first.urgent, ..collected }
     }
 
     fn read_one(
@@ -281,33 +304,33 @@ impl ReplicaManager {
             let is_away_from_end = known.fetch.fetch_offset != visible;
             return Read { is_away_from_end, ..partition.redirect(&known.fetch, preferred) };
         }
-        let left = max_bytes.saturating_sub(collected.bytes);
+        let left = max_bytes.saturating_sub(collected.bytes + collected.partial_bytes);
         let isolation = self.shared.sessions.get(id).map(|session| session.isolation).unwrap_or_default();
         let mut read =
             partition.read(&known.fetch, replica, isolation, left, collected.bytes == 0, self.shared.defects);
         if replica.is_some_and(|follower| partition.throttles(&self.shared, follower, now)) {
             read.records.clear();
             read.detail = None;
+            read.is_cut = false;
         } else if read.error.is_none() {
             let offset = known.fetch.fetch_offset;
             read.is_away_from_end = partition.is_away_from_end(offset, &read, replica.is_some(), &self.shared);
         }
-        if !read.records.is_empty() {
-            collected.stopped_after = Some(tp);
+
+        if read.is_cut {
+            let own_limit = u64::from(known.fetch.max_bytes);
+            collected.depends_on_order |= left < own_limit || read.records.is_empty();
+            if !read.records.is_empty() {
+                let whole = fetched_bytes(&read.records, read.detail.as_deref());
+                collected.partial_bytes += left.min(own_limit).saturating_sub(whole);
+            }
         }
         read
     }
 
     fn answer(&mut self, ctx: &mut Ctx<'_>, id: u32, origin: Origin, collected: Collected) {
         if let Some(session) = self.shared.sessions.get_mut(id) {
-            for fetched in &collected.partitions {
-                if let Some(known) = session.partitions.get_mut(fetched.partition) {
-                    // A fetcher ignores the offsets that come with a diverging epoch (KAFKA-14704). They count as sent all
-                    // the same, so it learns them only once the partition changes.
-                    let taken = fetched.error == ErrorCode::None;
-                    known.last_sent = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
-                }
-            }
+            session.on_response(&collected.partitions);
             if session.replica.is_some() && self.shared.quotas.leader.limit.is_some() {
                 let is_listed = |id| self.partitions.get(id).is_some_and(|partition| partition.throttled.as_leader);
                 let listed = collected.partitions.iter().filter(|fetched| is_listed(fetched.partition));
@@ -315,7 +338,6 @@ impl ReplicaManager {
                 self.shared.quotas.leader.record(ctx.now, bytes);
             }
             session.is_spinning = collected.is_spin();
-            session.cursor = collected.stopped_after.filter(|_| collected.bytes >= session.max_bytes);
         }
         for fetched in &collected.partitions {
             if let Some(replica) = fetched.preferred_read_replica {

@@ -235,8 +235,14 @@ impl Partition {
     }
 
     pub(super) fn segment_limits(&self, shared: &Shared) -> SegmentLimits {
-        let limits = SegmentLimits::of(self.config(shared));
-        if self.id.topic.is_internal() { SegmentLimits { bytes: INTERNAL_SEGMENT_BYTES, ..limits } } else { limits }
+        let config = self.config(shared);
+        let limits = SegmentLimits::of(config);
+        if !self.id.topic.is_internal() {
+            return limits;
+        }
+        // The internal topics are compacted whatever the broker's policy, so the compaction lag applies.
+        let age_ms = limits.age_ms.min(config.log_cleaner_max_compaction_lag_ms);
+        SegmentLimits { bytes: INTERNAL_SEGMENT_BYTES, age_ms }
     }
 
     fn is_flush_due(&self, shared: &Shared) -> bool {

@@ -124,6 +124,8 @@ pub(super) struct Read {
     /// See [`Partition::is_away_from_end`].
     pub(super) is_away_from_end: bool,
     pub(super) records: Vec<Arc<RecordBatch>>,
+    /// Whether the size limit has left out a batch.
+    pub(super) is_cut: bool,
     pub(super) stable: Option<Box<StableRead>>,
     pub(super) detail: Option<Box<FetchDetail>>,
 }
@@ -312,7 +314,12 @@ impl Partition {
             let aborted = records.last().map(|last| self.log.aborted(offset, last.next_offset()));
             Box::new(StableRead { last_stable_offset, aborted: aborted.unwrap_or_default() })
         });
-        Read { high_watermark, log_start, diverging, records, stable, detail, ..Read::default() }
+        let next = records.last().map_or(offset, |last| last.next_offset());
+        // A read also ends with its segment.
+        let is_cut = diverging.is_none()
+            && self.log.has_batch(next, end)
+            && self.log.segments().index_of(next) == self.log.segments().index_of(offset);
+        Read { high_watermark, log_start, diverging, records, is_cut, stable, detail, ..Read::default() }
     }
 
     /// Returns whether a fetch from `offset` is answered without waiting for data: it lies beyond what its reader may see,

@@ -18,7 +18,7 @@ use super::partition_map::PartitionMap;
 use super::purgatory::Deadlines;
 use super::remote::Clocks;
 use crate::kafka::config::Text;
-use crate::kafka::protocol::{ErrorCode, FetchPartition, FetchRequest, Origin};
+use crate::kafka::protocol::{ErrorCode, FetchPartition, FetchRequest, FetchedPartition, Origin};
 use crate::messages::Ctx;
 
 /// One partition of a session.
@@ -32,11 +32,13 @@ pub(super) struct SessionPartition {
     pub(super) is_resolved: bool,
     /// The error with which `KafkaApis` kept the partition out of the current fetch.
     pub(super) refusal: Option<ErrorCode>,
+    /// Position in the order in which the partitions share a response's size limit.
+    turn: u64,
 }
 
 impl SessionPartition {
-    fn new(fetch: FetchPartition) -> Self {
-        Self { fetch, last_sent: None, is_resolved: false, refusal: None }
+    fn new(fetch: FetchPartition, turn: u64) -> Self {
+        Self { fetch, last_sent: None, is_resolved: false, refusal: None, turn }
     }
 }
 
@@ -68,8 +70,10 @@ pub(super) struct Session {
     pub(super) partitions: PartitionMap<SessionPartition>,
     /// Partitions that may have changed.
     dirty: SortedSet<TopicPartition>,
-    /// The partition after which the next response starts, so that size-limited responses serve all partitions in turn.
-    pub(super) cursor: Option<TopicPartition>,
+    /// The turn after those of all partitions.
+    next_turn: u64,
+    /// Whether the current fetch is incremental. Kafka closes an empty session, so the fetch after that is a full one.
+    is_incremental: bool,
     /// Arrival time of the last fetch.
     pub(super) last_fetch: Clocks,
     /// Maximum response size in bytes.
@@ -86,19 +90,50 @@ pub(super) struct Session {
 }
 
 impl Session {
-    /// Returns the first dirty partition to serve.
+    /// Returns the dirty partition with the lowest id.
     pub(super) fn first_dirty(&self) -> Option<TopicPartition> {
-        self.cursor.and_then(|cursor| self.dirty.after(cursor)).or_else(|| self.dirty.first())
+        self.dirty.first()
     }
 
-    /// Returns the dirty partition after `served`, or `None` on wrapping around to the cursor. `near` is a search hint
-    /// that the caller initialises to 0.
+    /// Returns the dirty partition after `served`. `near` is a search hint that the caller initialises to 0.
     pub(super) fn next_dirty(&self, served: TopicPartition, near: &mut usize) -> Option<TopicPartition> {
-        let next = self.dirty.after_near(served, near);
-        match self.cursor {
-            None => next,
-            Some(cursor) if served > cursor => next.or_else(|| self.dirty.first().filter(|first| *first <= cursor)),
-            Some(cursor) => next.filter(|next| *next <= cursor),
+        self.dirty.after_near(served, near)
+    }
+
+    /// Returns the dirty partitions in Kafka's order, which begins with the one that has waited longest for records.
+    pub(super) fn dirty_in_turn(&self) -> Vec<SessionPartition> {
+        let mut dirty = Vec::from_iter(self.dirty.iter().filter_map(|id| self.partitions.get(*id).copied()));
+        dirty.sort_unstable_by_key(|known| known.turn);
+        dirty
+    }
+
+    /// Notes a response. Partitions that got records from an incremental fetch move to the end of the order
+    /// (`IncrementalFetchContext.PartitionIterator`).
+    pub(super) fn on_response(&mut self, response: &[FetchedPartition]) {
+        let mut served = Vec::new();
+        for fetched in response {
+            let Some(known) = self.partitions.get_mut(fetched.partition) else { continue };
+            // A fetcher ignores the offsets that come with a diverging epoch (KAFKA-14704). They count as sent all the
+            // same, so it learns them only once the partition changes.
+            let taken = fetched.error == ErrorCode::None;
+            known.last_sent = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
+
+            if !self.is_incremental || fetched.records.is_empty() {
+                continue;
+            }
+            if response.len() == 1 {
+                // Most responses have one partition, and need no list.
+                known.turn = self.next_turn;
+                self.next_turn += 1;
+            } else {
+                served.push((known.turn, fetched.partition));
+            }
+        }
+
+        served.sort_unstable();
+        for (_, id) in served {
+            self.partitions.get_mut(id).expect("it was just found").turn = self.next_turn;
+            self.next_turn += 1;
         }
     }
 
@@ -151,7 +186,8 @@ impl FetchSessions {
 
     /// Opens the session of a full fetch.
     pub(super) fn open(&mut self, conn: ConnId, request: &FetchRequest) -> u32 {
-        let partitions = request.partitions.iter().map(|fetch| (fetch.partition, SessionPartition::new(*fetch)));
+        let partitions =
+            (0..).zip(&request.partitions).map(|(turn, fetch)| (fetch.partition, SessionPartition::new(*fetch, turn)));
         let session = Session {
             conn,
             replica: request.replica,
@@ -159,7 +195,8 @@ impl FetchSessions {
             next_epoch: 1,
             partitions: partitions.collect(),
             dirty: request.partitions.iter().map(|fetch| fetch.partition).collect(),
-            cursor: None,
+            next_turn: request.partitions.len() as u64,
+            is_incremental: false,
             last_fetch: Clocks::ZERO,
             max_bytes: request.max_bytes.into(),
             rack: request.rack.clone(),
@@ -186,11 +223,15 @@ impl FetchSessions {
             return Err(ErrorCode::InvalidFetchSessionEpoch);
         }
         session.next_epoch = session.next_epoch.checked_add(1).unwrap_or(1);
+        session.is_incremental = !session.partitions.is_empty();
         session.max_bytes = request.max_bytes.into();
         for fetch in &request.partitions {
             match session.partitions.get_mut(fetch.partition) {
                 Some(known) if known.fetch.topic_id == fetch.topic_id => known.fetch = *fetch,
-                _ => _ = session.partitions.insert(fetch.partition, SessionPartition::new(*fetch)),
+                _ => {
+                    session.partitions.insert(fetch.partition, SessionPartition::new(*fetch, session.next_turn));
+                    session.next_turn += 1;
+                }
             }
             session.dirty.insert(fetch.partition);
         }

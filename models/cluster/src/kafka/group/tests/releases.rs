@@ -7,6 +7,7 @@ use faultline_types::observation::GroupState;
 
 use super::*;
 use crate::kafka::group::state::GroupMetadata;
+use crate::kafka::replica::inspect;
 
 const A: MemberId = MemberId(1);
 const B: MemberId = MemberId(2);
@@ -372,4 +373,18 @@ fn since_4_0_an_unload_fences_a_static_member_whose_new_id_was_not_stored() {
 
     cluster.fail_over();
     assert!(cluster.broker(0).answers.contains(&GroupResponse::Sync(Err(ErrorCode::FencedInstanceId))));
+}
+
+#[test]
+fn writes_within_the_linger_time_share_a_record_batch() {
+    let mut cluster = Cluster::stable("4.0");
+    let (_, end) = cluster.broker(0).manager.committed_and_end(coordinator_partition()).expect("broker 0 leads");
+    cluster.ask(0, Request::Group(commit(A, &partitions()).into()));
+    cluster.ask(0, Request::Group(commit(B, &partitions()).into()));
+    cluster.run_secs(1);
+
+    let batch = inspect::batch_at(&cluster.broker(0).manager, coordinator_partition(), end).expect("it was written");
+    assert_eq!(batch.values.len(), 2 * partitions().len());
+    let committed = GroupResponse::Commit(ErrorCode::None);
+    assert!(cluster.broker(0).answers.ends_with(&[committed.clone(), committed]));
 }

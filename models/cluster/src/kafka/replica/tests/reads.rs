@@ -110,6 +110,16 @@ fn a_read_ends_with_its_segment() {
 }
 
 #[test]
+fn the_compaction_lag_rolls_internal_topics_on_a_broker_that_compacts_no_others() {
+    let mut cluster = Cluster::new(|config| config.log_cleaner_max_compaction_lag_ms = 5_000);
+    let ids = [P0, TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 0 }];
+    cluster.elect_all(&ALL, &ids, 0, 1, &ALL);
+    let manager = &cluster.harness.process(0).manager;
+    let ages = ids.map(|id| manager.partitions.get(id).unwrap().segment_limits(&manager.shared).age_ms);
+    assert_eq!(ages, [168 * 3_600_000, 5_000]);
+}
+
+#[test]
 fn a_batch_must_fit_into_a_segment() {
     for (bytes, expected) in [(99, (ErrorCode::RecordListTooLarge, None)), (100, (ErrorCode::None, Some(0)))] {
         let mut cluster = Cluster::led_by_0(|config| config.log_segment_bytes = bytes);

@@ -88,3 +88,38 @@ fn consumers_read_below_the_high_watermark() {
         assert_eq!(answered(&cluster).map(|answer| answer.error), Some(expected));
     }
 }
+
+#[test]
+fn partitions_take_turns_in_responses_that_cannot_hold_them_all() {
+    let mut cluster = Cluster::new(|_| {});
+    let ids = [0, 1, 2].map(|partition| TopicPartition { topic: Topic(0), partition });
+    cluster.elect_all(&ALL, &ids, 0, 1, &ALL);
+    for _ in 0..3 {
+        let batches = ids.map(|id| (id, cluster.batch(1, None))).into();
+        let request =
+            ProduceRequest { acks: Acks::All, timeout: Span::from_secs(30), batches, sender: Default::default() };
+        cluster.ask(0, Request::Produce(request));
+        cluster.run_ms(1_000);
+    }
+
+    // A batch has 100 bytes. The first partition's read includes part of a second one, which leaves too little room.
+    let from_start = |partition| FetchPartition {
+        partition,
+        current_leader_epoch: None,
+        fetch_offset: 0,
+        last_fetched_epoch: None,
+        log_start_offset: 0,
+        max_bytes: 190,
+        topic_id: Default::default(),
+    };
+    let mut session = FetchSession::default();
+    let mut served = Vec::new();
+    for epoch in 1..=5 {
+        let Request::Fetch(request) = full_fetch(None, ids.map(from_start).into()) else { unreachable!() };
+        cluster.ask(0, Request::Fetch(Box::new(FetchRequest { session, max_bytes: 250, ..*request })));
+        let Some(Response::Fetch(answer)) = cluster.harness.process(0).answers.last() else { panic!("no response") };
+        served.extend(answer.partitions.iter().filter(|it| !it.records.is_empty()).map(|it| it.partition.partition));
+        session = FetchSession { id: answer.session, epoch };
+    }
+    assert_eq!(served, [0, 0, 1, 2, 0], "a full fetch leaves the order as it is");
+}

@@ -96,7 +96,8 @@ final class Replicas implements OffsetsLogs.Storage {
   }
 
   boolean isCommitted(int partition) {
-    return logs.get(partition).committed == logs.get(partition).end;
+    boolean isLingering = modelLogs.get(partition).get("is_lingering").asBoolean();
+    return !isLingering && logs.get(partition).committed == logs.get(partition).end;
   }
 
   @Override
@@ -137,11 +138,18 @@ final class Replicas implements OffsetsLogs.Storage {
     long modelEnd = model.get("end").asLong();
     // Several timers can expire in one input. Their batches are replicated one by one.
     boolean isOneToOne = log.fresh.size() == modelEnd - log.modelEnd;
+    // A transactional write first ends the batch of the writes that linger.
+    long lastBatch = model.get("last_batch").asLong();
+    boolean isPair = log.fresh.size() == 2 && lastBatch > log.modelEnd;
     long end = log.end - log.fresh.stream().mapToLong(RecordBatch::countOrNull).sum();
 
     for (int index = 0; index < log.fresh.size(); index++) {
       long baseOffset = log.modelEnd + (isOneToOne ? index : 0);
-      List<RecordBatch> batches = isOneToOne ? log.fresh.subList(index, index + 1) : log.fresh;
+      if (isPair && index == 1) {
+        baseOffset = lastBatch;
+      }
+      List<RecordBatch> batches =
+          isOneToOne || isPair ? log.fresh.subList(index, index + 1) : log.fresh;
       end += log.fresh.get(index).countOrNull();
       written.put(new Place(partition, epoch, baseOffset), List.copyOf(batches));
       log.ends.put(baseOffset, end);
