@@ -19,3 +19,27 @@ fetch_kafka() {
     -Dkafka.version="$1" -DoutputDirectory="$jars.partial"
   mv "$jars.partial" "$jars"
 }
+
+# Downloads JaCoCo's agent and command line into $jacoco.
+fetch_jacoco() {
+  local artifact
+  needs python3 mvn
+  jacoco=$root/target/lockstep/jacoco
+  for artifact in agent:0.8.13:jar:runtime cli:0.8.13:jar:nodeps; do
+    [ -f "$jacoco/org.jacoco.${artifact%%:*}-${artifact##*:}.jar" ] ||
+      download JaCoCo mvn -q -B dependency:copy -Dartifact="org.jacoco:org.jacoco.$artifact" -Dmdep.stripVersion \
+        -DoutputDirectory="$jacoco"
+  done
+}
+
+# Usage: print_coverage CLASS_LIST DIRECTORY
+# Prints the branch coverage in DIRECTORY/jacoco.exec. Both paths must be absolute.
+print_coverage() {
+  local jar
+  sed 's|\.|/|g; s|$|.class|' "$1" >"$2/files"
+  mkdir "$2/classes"
+  for jar in "$jars"/kafka*.jar; do (cd "$2/classes" && jar xf "$jar" "@$2/files"); done
+  java -jar "$jacoco/org.jacoco.cli-nodeps.jar" report "$2/jacoco.exec" --quiet --classfiles "$2/classes" \
+    --xml "$2/jacoco.xml"
+  python3 "$root/tests/external/lockstep/branches.py" "$2/jacoco.xml"
+}
