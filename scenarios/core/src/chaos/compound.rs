@@ -321,8 +321,12 @@ impl<'a> CompoundFault<'a> {
     /// Members of a group leave and return in quick succession, while the coordinator hears late from some of them.
     pub(super) fn rough_rebalance(mut self) -> Vec<Planned> {
         let deployment = self.scenario.deployment();
-        let mut members =
-            Vec::from_iter(deployment.clients().filter_map(|it| Some((it, self.scenario.group_partition(it)?))));
+        let mut members = Vec::new();
+        for client in deployment.clients() {
+            if let Some(partition) = self.scenario.group_partition(client) {
+                members.push((client, partition));
+            }
+        }
         if members.is_empty() {
             return self.finish();
         }

@@ -6,6 +6,7 @@ use faultline_types::time::Span;
 use super::compound::CompoundFault;
 use super::impairments::{bursts, failing_disk, jittered, limited, slot};
 use super::targeting::Targeting;
+use super::voters::{change_voters, replace_controller, rough_voter_change, upgrade_kraft_version};
 use super::{ChaosKind, ChaosProfile, applications, connections};
 use crate::choice::{Shape, server_hosts};
 use crate::deployment::{Process, ProcessKind};
@@ -175,6 +176,7 @@ impl ChaosProfile {
             }
             ChaosKind::LoseDisk => Fault::LoseDisk { process: server(random) },
             ChaosKind::ChangeVoters => return change_voters(scenario, at, duration, random),
+            ChaosKind::RoughVoterChange => return rough_voter_change(scenario, at, duration, random),
             ChaosKind::ReplaceController => return replace_controller(scenario, at, duration, random),
             ChaosKind::UpgradeKraftVersion => return upgrade_kraft_version(scenario, at, duration, random),
 
@@ -249,45 +251,6 @@ fn worker(scenario: &Scenario, random: &mut Random) -> Option<Process> {
     let mut processes = scenario.deployment().processes;
     processes.retain(|process| matches!(process.kind, ProcessKind::Mirror { .. }));
     (!processes.is_empty()).then(|| random.pick(&processes).clone())
-}
-
-/// Picks a controller, and returns whether it is an initial voter.
-fn controller(scenario: &Scenario, random: &mut Random) -> Option<(ProcessSelector, bool)> {
-    let controllers: Vec<_> = scenario.deployment().controllers().collect();
-    let (node, process) = *controllers.get(random.below(controllers.len().max(1) as u64) as usize)?;
-    let initial = scenario.cluster.kafka.quorum.as_ref().and_then(|quorum| quorum.initial.as_ref());
-    Some((ProcessSelector::Process(process), initial.is_some_and(|initial| initial.contains(&node))))
-}
-
-/// Removes a voter and adds it back later, or the reverse.
-fn change_voters(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
-    let Some((process, votes)) = controller(scenario, random) else { return Vec::new() };
-    let (add, remove) = (Fault::AddController { process }, Fault::RemoveController { process });
-    let (first, second) = if votes { (remove, add) } else { (add, remove) };
-    vec![Planned::new(at, Span::ZERO, first), Planned::new(at + duration, Span::ZERO, second)]
-}
-
-/// Upgrades `kraft.version` to a dynamic quorum, then removes a voter and adds it back.
-fn upgrade_kraft_version(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
-    let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
-    let third = Span::from_ms((duration / 3).as_ms().max(1));
-    vec![
-        Planned::new(at, Span::ZERO, Fault::UpgradeKraftVersion),
-        Planned::new(at + third, Span::ZERO, Fault::RemoveController { process }),
-        Planned::new(at + duration, Span::ZERO, Fault::AddController { process }),
-    ]
-}
-
-/// Wipes a controller's disk and removes its old voter identity. Adds the new identity once the controller has had time
-/// to catch up.
-fn replace_controller(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
-    let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
-    let third = Span::from_ms((duration / 3).as_ms().max(1));
-    vec![
-        Planned::new(at, third, Fault::LoseDisk { process }),
-        Planned::new(at + third, Span::ZERO, Fault::RemoveController { process }),
-        Planned::new(at + duration, Span::ZERO, Fault::AddController { process }),
-    ]
 }
 
 /// Cuts power to all servers of a site.

@@ -249,6 +249,8 @@ kinds! {
     RoughRebalance = "rough-rebalance" needs Coordinators: Applications 14;
     /// Compound fault: a broker reconnects while a peer's name resolves wrongly.
     WrongAddress = "wrong-address" needs Kafka: Stories 3;
+    /// Compound fault: changes to the voters overlap with each other and with kills, while the quorum commits slowly.
+    RoughVoterChange = "rough-voter-change" needs Voters: Stories 20, Control 8;
 }
 
 impl ChaosKind {

@@ -15,6 +15,7 @@ mod impairments;
 mod kind;
 mod operations;
 mod targeting;
+mod voters;
 
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;

@@ -136,7 +136,7 @@ impl Draft<'_> {
 
     fn transactions(&mut self) -> Transactions {
         Transactions {
-            commit_interval: Span::from_ms(*self.random.pick(&[200, 1_000, 2_000, 2_000, 5_000])),
+            commit_interval: Span::from_ms(*self.random.pick(&[10, 200, 1_000, 1_000, 2_000, 2_000, 2_000, 5_000])),
             abort_ppm: *self.random.pick(&[0, 100_000, 300_000, 500_000]),
             max_version: match self.kafka.transaction_version() {
                 TxnVersion::V1 => Transactions::default().max_version,

@@ -72,7 +72,8 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     if random.chance(1, 10) {
         fetch_from_followers(scenario);
     }
-    if random.chance(1, 4) {
+    // A dynamic quorum usually begins with a single voter, so more of the tiny ones are dynamic.
+    if random.chance(if scenario.ensemble().len() < 3 { 3 } else { 1 }, 4) {
         make_quorum_dynamic(scenario, random);
     }
     if random.chance(1, 4) {

@@ -65,12 +65,15 @@ fn generate_in_one_mode(scenario: &mut Scenario, config_number: u64, voters: [u6
     let servers = [3, 4, 5][random.weighted(&voters)];
     // One or two voters tolerate no failure, but are common in tests and while a quorum is built up.
     let mut tiny = stream(named("tiny quorum"));
-    let is_tiny = voters == FEW_VOTERS && scenario.is_kraft() && tiny.chance(1, 12);
+    let is_tiny = voters == FEW_VOTERS && scenario.is_kraft() && tiny.chance(1, 7);
     let servers = if is_tiny { tiny.within(1, 2) as usize } else { servers };
-    let layout = layout::generate(scenario, brokers, servers, &mut random);
+    // The first brokers may also be the controllers, so that one fault hits both roles.
+    let has_combined = voters == FEW_VOTERS && scenario.is_kraft() && stream(named("combined nodes")).chance(1, 5);
+    let combined = if has_combined { servers.min(brokers) } else { 0 };
+    let layout = layout::generate(scenario, brokers, servers - combined, &mut random);
     let mut random = stream(SETTINGS);
     if let Some(quorum) = &mut scenario.cluster.kafka.quorum {
-        quorum::generate(quorum, &layout.servers, &mut random);
+        quorum::generate(quorum, &layout.brokers[..combined], &layout.servers, &mut random);
     } else {
         place_servers(scenario, &layout);
         zookeeper_settings(scenario, &mut random);

@@ -99,8 +99,8 @@ pub(super) fn generate(profile: Profile, has_steps: bool, scenario: &Scenario, r
     if on.is_empty() {
         on = [always].into_iter().collect();
     }
-    if fails_dirs && random.chance(1, 3) {
-        on = on.iter().chain([(ChaosKind::FailDisk, 10)]).collect();
+    if fails_dirs && random.chance(1, 2) {
+        on = on.iter().chain([(ChaosKind::FailDisk, 20)]).collect();
     }
     let short = profile == Profile::Flap;
     let max_faults = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;

@@ -16,7 +16,7 @@ const SPARE_SITES: [&str; 4] = ["paris", "madrid", "dublin", "vienna"];
 pub(super) struct Layout {
     /// One host per broker, in id order.
     pub(super) brokers: Vec<HostId>,
-    /// One host per ZooKeeper server or controller.
+    /// One host per ZooKeeper server or dedicated controller.
     pub(super) servers: Vec<HostId>,
     /// One client host per site.
     pub(super) clients: Vec<HostId>,

@@ -298,6 +298,8 @@ impl Swarm {
             } else if self.migrates() && self.configuration != Configuration::AsWritten {
                 migration::add_runbook(generated, &configuration, seed);
             } else if self.is_harsh() {
+                style::add_long_absence(generated, self.profile, &configuration, seed);
+                style::add_redeployment(generated, &configuration, seed);
                 style::add_idle_period(generated, &configuration, seed);
                 style::add_permanent_loss(generated, self.profile, &configuration, seed);
             } else if self.configuration.is_generated() {

@@ -9,9 +9,11 @@ use crate::cluster::{Controller, Quorum};
 /// First controller id, above all broker ids in a configuration.
 const FIRST: i32 = 101;
 
-/// Places a controller on each host and picks the quorum's settings.
-pub(super) fn generate(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
-    let controllers = (FIRST..).zip(hosts).map(|(id, host)| Controller { id: BrokerId(id), host: *host });
+/// Places a controller on each host and picks the quorum's settings. `combined` has the hosts of the first brokers, whose
+/// ids their controllers share.
+pub(super) fn generate(quorum: &mut Quorum, combined: &[HostId], dedicated: &[HostId], random: &mut Random) {
+    let nodes = (1..).zip(combined).chain((FIRST..).zip(dedicated));
+    let controllers = nodes.map(|(id, host)| Controller { id: BrokerId(id), host: *host });
     quorum.controllers = controllers.collect();
     (quorum.bootstrap, quorum.broker_config, quorum.misplaced) = (None, None, Vec::new());
     if let Some(initial) = &mut quorum.initial {

@@ -85,6 +85,19 @@ fn every_property_with_a_range_is_generated_and_accepted() {
     assert!(missing.iter().all(Vec::is_empty), "never generated: {missing:?}");
 }
 
+#[test]
+fn controllers_are_dedicated_combined_or_some_of_each() {
+    let mut seen = BTreeSet::new();
+    for swarm in swarms().iter().filter(|swarm| swarm.base.is_kraft()) {
+        for number in 0..64 {
+            let deployment = swarm.world(number).deployment();
+            let combined = deployment.combined().count();
+            seen.insert((combined > 0, combined < deployment.controllers().count()));
+        }
+    }
+    assert_eq!(seen, BTreeSet::from([(false, true), (true, false), (true, true)]));
+}
+
 /// Lists `kind`, `kind.field` and `kind.field.word` for a fault or step.
 fn paths(kind: &str, params: &[Param]) -> Vec<String> {
     let mut all = vec![kind.to_owned()];

@@ -10,7 +10,8 @@ use super::{Profile, faults};
 use crate::chaos::ChaosProfile;
 use crate::choice::server_hosts;
 use crate::deployment::ProcessKind;
-use crate::fault::{Fault, HostSelector, Unsynced};
+use crate::fault::{Fault, HostSelector, Place, Route, Unsynced};
+use crate::operation::Operation;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 
@@ -49,6 +50,34 @@ pub(super) fn chaos(profile: Profile, configuration: &Scenario, seed: u64) -> Ch
     chaos
 }
 
+/// Isolates a broker for longer than a short retention of records or tombstones, which no dense fault outlasts. Its
+/// fetches are then out of range.
+pub(super) fn add_long_absence(generated: &mut Vec<Planned>, profile: Profile, configuration: &Scenario, seed: u64) {
+    let random = &mut Random::new(seed, Purpose::Schedule, named("long absence"));
+    let kafka = &configuration.cluster.kafka;
+    if !has_all_kinds(profile) || kafka.brokers.len() < 2 || generated.is_empty() || random.chance(1, 2) {
+        return;
+    }
+    let broker = random.pick(&kafka.brokers);
+    let retention_ms = if broker.config.log_cleanup_policy.compacts {
+        Some(broker.config.log_cleaner_delete_retention_ms)
+    } else {
+        // A negative retention has no limit.
+        broker.config.log_retention_ms.and_then(|ms| u64::try_from(ms).ok())
+    };
+    let Some(retention_ms) = retention_ms.filter(|ms| *ms <= MAX_DENSE_LENGTH.as_ms()) else { return };
+
+    // Nothing new is deleted until the broker has left the ISR, and a segment has rolled.
+    let margin = kafka.session_timeout().unwrap_or_default() + Span::from_secs(random.within(5, 30));
+    let phase = configuration.phases.faults;
+    let length = (Span::from_ms(retention_ms) + margin).min(phase);
+    let place = |host| Place::Host(HostSelector::Host(host));
+    let others = server_hosts(configuration).into_iter().filter(|host| *host != broker.host);
+    let route = Route::mutual(vec![place(broker.host)], others.map(place).collect());
+    let at = random.pick(generated).at.min(phase - length);
+    generated.push(Planned::new(at, length, Fault::cut(route)));
+}
+
 /// Stops all producers for longer than a short retention of offsets, which new records would keep from expiring.
 pub(super) fn add_idle_period(generated: &mut Vec<Planned>, configuration: &Scenario, seed: u64) {
     let random = &mut Random::new(seed, Purpose::Schedule, named("idle period"));
@@ -60,23 +89,53 @@ pub(super) fn add_idle_period(generated: &mut Vec<Planned>, configuration: &Scen
     }
 
     let phase = configuration.phases.faults;
-    let length = Span::from_secs(random.within(70, 100)).min(phase);
+    let length = Span::from_secs(random.within(70, 110)).min(phase);
     // The other faults begin at any time within it.
     let at = at.saturating_sub(Span::from_ms(random.below(length.as_ms().max(1)))).min(phase - length);
     for client in configuration.deployment().clients().filter(|it| matches!(it.kind, ProcessKind::Producer { .. })) {
         generated.push(Planned::new(at, length, Fault::Kill { process: client.selector() }));
+    }
+
+    // Consumers are often redeployed while there is no traffic, so that their group is empty for a while.
+    if random.chance(1, 2) {
+        let down = Span::from_secs(random.within(10, 30)).min(length / 2);
+        let stopped = at + Span::from_ms(random.span(length / 2, length - down).as_ms());
+        kill_members(generated, configuration, stopped, down);
+    }
+}
+
+/// Restarts the groups' members around some of the steps that add partitions, as a release that scales a service does.
+pub(super) fn add_redeployment(generated: &mut Vec<Planned>, configuration: &Scenario, seed: u64) {
+    let random = &mut Random::new(seed, Purpose::Schedule, named("redeployment"));
+    let step = generated.iter().find(|it| matches!(it.fault.operation(), Some(Operation::AddPartitions { .. })));
+    if let Some(step) = step
+        && random.chance(2, 3)
+    {
+        let phase = configuration.phases.faults;
+        let down = Span::from_ms(random.within(1_000, 8_000)).min(phase);
+        let at = step.at.saturating_sub(Span::from_ms(random.within(0, 500))).min(phase - down);
+        kill_members(generated, configuration, at, down);
+    }
+}
+
+fn kill_members(generated: &mut Vec<Planned>, configuration: &Scenario, at: Span, down: Span) {
+    for member in configuration.deployment().clients().filter(|it| configuration.group_partition(it).is_some()) {
+        generated.push(Planned::new(at, down, Fault::Kill { process: member.selector() }));
     }
 }
 
 /// In some schedules, loses the host of one server permanently, during or after the other faults.
 pub(super) fn add_permanent_loss(generated: &mut Vec<Planned>, profile: Profile, configuration: &Scenario, seed: u64) {
     let random = &mut Random::new(seed, Purpose::Schedule, named("permanent loss"));
-    let has_all_kinds = matches!(profile, Profile::Everything | Profile::Operations | Profile::Applications);
-    if !has_all_kinds || generated.is_empty() || !random.chance(1, 16) {
+    if !has_all_kinds(profile) || generated.is_empty() || !random.chance(1, 16) {
         return;
     }
     let other = random.pick(generated);
     let at = Span::from_ms(random.span(other.at, other.last_event()).as_ms());
     let host = HostSelector::Host(*random.pick(&server_hosts(configuration)));
     generated.push(Planned::permanent(at, Fault::HostCrash { host, unsynced: Unsynced::Torn }));
+}
+
+fn has_all_kinds(profile: Profile) -> bool {
+    matches!(profile, Profile::Everything | Profile::Operations | Profile::Applications)
 }
