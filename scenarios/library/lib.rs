@@ -225,6 +225,7 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "stale-elr-index",
     "expiry-retry-ends-session",
     "offsets-read-too-early",
+    "assignment-on-wall-clock",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

@@ -13,15 +13,15 @@ fn hunt(arguments: &str) -> Vec<Value> {
 fn finds_are_counted_by_the_help_that_their_search_got() {
     assert_eq!(hunt("unfence-needs-log-end --within 1")[0]["settings"][0], "kafka.version=3.9.1");
 
-    let lines = hunt("producer-ids-repeated offsets-applied-late controller-vacancy-missed --within 2");
+    let lines = hunt("producer-ids-repeated offsets-applied-late stale-offsets-after-abort --within 9");
     assert_eq!(lines[1]["profile"], "applications");
-    assert_eq!(lines[2]["kinds"], json!(["delete-controller"]));
+    assert_eq!(lines[2]["kinds"], json!(["isolate-coordinator"]));
     assert_eq!(lines[3]["found_by_scope"], json!({"generated": 1, "scenario": 1, "narrowed": 1}));
 }
 
 #[test]
 fn a_profile_selects_generated_clusters() {
-    let line = &hunt("controller-vacancy-missed --profile wan --within 1")[0];
+    let line = &hunt("stale-offsets-after-abort --profile wan --within 1")[0];
     assert_eq!(json!([line["scope"], line["profile"], line["kinds"]]), json!(["generated", "wan", []]));
 }
 

@@ -337,3 +337,13 @@ fn producers_get_time_to_discover_the_rest_of_a_half_created_topic() {
     let finished = passing(include_str!("../../data/false-alarms/half-created-topic.yaml"), 16, 135);
     assert!(finished.outcome.ended - finished.start > Span::from_secs(300), "the metadata did not have to expire");
 }
+
+#[test]
+fn a_diverged_producer_state_loses_a_write_only_with_its_known_bug() {
+    let fixed = include_str!("../../data/false-alarms/diverged-producer-state.yaml");
+    let _ = passing(fixed, 100, 806);
+
+    let with_bug = fixed.replace("  kafka:\n", "  kafka:\n    defects: [divergence-below-log-start]\n");
+    let failures = failures(&watch_seeds(&parse(&with_bug), Seeds { start_up: 100, faults: 806 }, |_| {}));
+    assert!(failures.iter().any(|failure| failure.contains("J-ACK-STABLE")), "{failures:?}");
+}

@@ -48,9 +48,10 @@ impl CommittedState {
                 check_owners(state, metadata_epoch, views, check_log);
                 let place = (*leader_epoch, *offset);
                 if before.is_none_or(|before| before.place < place) {
-                    // A real client's JoinGroup or DeleteGroups drops an empty group, whose successor starts at epoch 1.
+                    // A real client's JoinGroup or DeleteGroups drops an empty group, whose successor starts at epoch 1,
+                    // or at 2 since 4.3.
                     let is_new = |old: &ConsumerGroupState| {
-                        views.roster.config.has_real_clients && old.members.is_empty() && state.epoch == 1
+                        views.roster.config.has_real_clients && old.members.is_empty() && state.epoch <= 2
                     };
                     check_epochs(
                         before.map(|before| &*before.state).filter(|old| !is_new(old)),

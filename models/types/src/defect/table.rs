@@ -996,4 +996,9 @@ defects! {
     OffsetsReadTooEarly = "X46", "offsets-read-too-early", Kafka {
         ticket: "CoordinatorRuntime.scheduleReadOperation, no ticket found", invariants: ["G-COMMIT-DURABLE"], fixed_in: "never", since: "4.0.0",
     }
+    /// No ticket, KRaft mode: after its coordinator's clock steps back, a KIP-848 group gets no new assignment until the
+    /// clock has caught up with the last one. Faultline's fix: an assignment from the future delays no other.
+    AssignmentOnWallClock = "X47", "assignment-on-wall-clock", Kafka {
+        ticket: "GroupMetadataManager.canComputeNextTargetAssignment, no ticket found", invariants: ["L-GROUP-STABLE", "L-CONSUME"], fixed_in: "never", since: "4.3.0",
+    }
 }

@@ -1,9 +1,9 @@
 //! The table of each known bug's search conditions.
 
 use faultline_scenario::chaos::ChaosKind::{
-    BadReturn, ChangeVoters, CoordinatorCut, DarkReturn, DeleteController, Dns, FailDisk, FillDisk, Gc, HostReset,
-    IsolateClient, IsolateCoordinator, Kill, KillClient, KillMirror, LateRequest, MtuHole, OustedController, PairCut,
-    PairDelay, Pause, PauseClient, Restart, RestartClient, SeeSaw, Split, Stop, WanCut, ZooKeeperCut,
+    ChangeVoters, CoordinatorCut, FailDisk, FillDisk, Gc, HostReset, IsolateClient, IsolateCoordinator, Kill,
+    KillClient, KillMirror, LateRequest, MtuHole, PairCut, PairDelay, Pause, PauseClient, Restart, RestartClient,
+    SeeSaw, Split, WanCut, ZooKeeperCut,
 };
 use faultline_scenario::swarm::Profile::{Applications, Everything, Operations};
 use faultline_types::defect::Defect;
@@ -34,6 +34,11 @@ pub fn of(defect: Defect) -> Setup {
         | Defect::ReplacedReassignmentHangs
         | Defect::RemovedReplicaInElr
         | Defect::StaleElrIndex
+        | Defect::StaticLeaderMissesPartitions
+        | Defect::FirstAssignmentWins
+        | Defect::LeaderFoundInVain
+        | Defect::CancelDeletesInSync
+        | Defect::StrayBlocksNewTopic
         | Defect::StrayHidesNewReplica => Setup::generated(Operations),
         Defect::ExpiredTransactionNotFenced
         | Defect::HangingTransaction
@@ -42,41 +47,34 @@ pub fn of(defect: Defect) -> Setup {
         | Defect::MarkerRemovedEarly
         | Defect::CommitBlocksJoin
         | Defect::StaticMemberNotPersisted
-        | Defect::StaticLeaderMissesPartitions
-        | Defect::FirstAssignmentWins
         | Defect::OwnedSurvivesReset
         | Defect::FetchDuringRevocation
         | Defect::EpochZeroRefused
         | Defect::ExpiryRetryEndsSession
         | Defect::OffsetsReadTooEarly
+        | Defect::AssignmentOnWallClock
+        | Defect::EndTxnHitsNextTransaction
+        | Defect::MarkersBeforeCommit
+        | Defect::OffsetsExpireDuringRebalance
+        | Defect::OffsetsExpireWhileActive
         | Defect::StableFetchTimesOut => Setup::generated(Applications),
         Defect::UnfenceNeedsLogEnd | Defect::ObserverAheadOfQuorum => {
             Setup::generated(Everything).with(&[("kafka.version", "3.9.1")])
         }
-        Defect::LeaderWithoutAddress
-        | Defect::LeaderFoundInVain
-        | Defect::UntranslatedCheckpoint
-        | Defect::FencedReadReplica
-        | Defect::CommitBeforeUpToDate => Setup::on_scenario(Everything),
+        Defect::UntranslatedCheckpoint | Defect::FencedReadReplica => Setup::on_scenario(Everything),
         Defect::OffsetsAppliedLate
         | Defect::VerificationLeaksNetworkError
         | Defect::DoubleBump
-        | Defect::OffsetsExpireOnLoad
-        | Defect::OffsetsExpireDuringRebalance
-        | Defect::OffsetsExpireWhileActive => Setup::on_scenario(Applications),
+        | Defect::OffsetsExpireOnLoad => Setup::on_scenario(Applications),
 
         // ZooKeeper and the controllers.
-        Defect::EpochFileMismatchRefusesStart => Setup::narrowed(Everything, &[DarkReturn]),
         Defect::StrandedByAcceptedEpoch => Setup::narrowed(Everything, &[Kill, FillDisk, Pause]),
-        Defect::PoisonedRequestBatch => Setup::narrowed(Everything, &[OustedController]).with(&[("rate", "4")]),
-        Defect::RegistrationNullPointer => Setup::narrowed(Everything, &[BadReturn]),
         Defect::LateUpdateMetadata => Setup::narrowed(Everything, &[WanCut, Split]).with(&[
             ("rate", "4"),
             ("topics", "1"),
             ("partitions", "4"),
             ("wan", "40ms"),
         ]),
-        Defect::ControllerVacancyMissed => Setup::narrowed(Everything, &[DeleteController]),
         Defect::InitialStateReplyLost => Setup::narrowed(Everything, &[ZooKeeperCut, HostReset]),
         Defect::RemovedCandidate => {
             Setup::narrowed(Everything, &[ChangeVoters, Gc, Restart]).with(&[("rate", "1"), ("lan", "50ms")])
@@ -87,7 +85,6 @@ pub fn of(defect: Defect) -> Setup {
         Defect::ValidationByEndAlone | Defect::StaleFetchAnswer => {
             Setup::narrowed(Everything, &[SeeSaw]).with(&[("rate", "4")])
         }
-        Defect::MisroutedConnection => Setup::narrowed(Everything, &[Dns, Kill]).with(&[("rate", "4")]),
         Defect::FirstBatchOvertaken => Setup::narrowed(Everything, &[PairDelay]),
         Defect::ExpiredUnderWay | Defect::DuplicateAfterEpochBump | Defect::OffsetSyncDropped => {
             Setup::narrowed(Everything, &[WanCut])
@@ -101,19 +98,14 @@ pub fn of(defect: Defect) -> Setup {
         ]),
 
         // Operations and upgrades.
-        Defect::CancelDeletesInSync | Defect::ClearElrRevivesTopic => {
-            Setup::narrowed(Operations, &[Kill, Pause]).with(&[("rate", "2")])
-        }
-        Defect::StrayBlocksNewTopic => Setup::narrowed(Operations, &[Stop]).with(&[("rate", "1")]),
+        Defect::ClearElrRevivesTopic => Setup::narrowed(Operations, &[Kill, Pause]).with(&[("rate", "2")]),
         Defect::VerifyWithoutNegotiation | Defect::MarkersWithoutNegotiation => {
             Setup::narrowed(Operations, &[Kill]).with(&[("rate", "1")])
         }
         Defect::StaleStateBlocksLoad => Setup::narrowed(Operations, &[ZooKeeperCut]).with(&[("rate", "1")]),
 
         // Transactions.
-        Defect::EndTxnHitsNextTransaction | Defect::HangingOffsets => {
-            Setup::narrowed(Applications, &[LateRequest]).with(&[("rate", "4")])
-        }
+        Defect::HangingOffsets => Setup::narrowed(Applications, &[LateRequest]).with(&[("rate", "4")]),
         Defect::LateMarker => {
             Setup::narrowed(Applications, &[LateRequest, PairCut]).with(&[("rate", "20"), ("lan", "20ms")])
         }
@@ -123,9 +115,6 @@ pub fn of(defect: Defect) -> Setup {
             Setup::narrowed(Applications, &[Restart, ZooKeeperCut, KillClient]).with(&[("rate", "1")])
         }
         Defect::GuardBeforeEpoch => Setup::narrowed(Applications, &[PairCut, PairDelay]).with(&[("rate", "1")]),
-        Defect::MarkersBeforeCommit => {
-            Setup::narrowed(Applications, &[PairCut, IsolateCoordinator]).with(&[("rate", "2")])
-        }
         Defect::StaleOffsetsAfterAbort => Setup::narrowed(Applications, &[IsolateCoordinator]),
 
         // Groups.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultline_types::id::Group;
 use faultline_types::kafka::tools::GroupDescription;
-use faultline_types::observation::{GroupState, Observation};
+use faultline_types::observation::GroupState;
 
 use super::load::Role;
 use super::messages::{CoordinatorRecord, DescribedGroup};
@@ -51,7 +51,7 @@ impl GroupCoordinator {
             return Err(ErrorCode::NonEmptyGroup);
         }
         self.groups.remove(name);
-        host.ctx.observe(Observation::GroupDeleted { group: name.clone() });
+        self.observe_deletion(host, name);
         let partition = self.partition_of(name);
         let record = CoordinatorRecord::GroupTombstone(name.clone());
         self.appends.append(host, &self.config, partition, [record].into(), Pending::Nothing);

@@ -349,6 +349,14 @@ impl GroupCoordinator {
         }
     }
 
+    /// Reports that a group is gone. Its uncommitted states must not be taken for those of a new group of that name.
+    fn observe_deletion(&mut self, host: &mut Host<'_, '_>, name: &Group) {
+        self.appends
+            .pending
+            .retain(|_, pending| !matches!(pending, Pending::ConsumerGroup(state) if state.group == *name));
+        host.ctx.observe(Observation::GroupDeleted { group: name.clone() });
+    }
+
     fn next_deadline(&self) -> Option<Instant> {
         let write = self.appends.runtime.as_ref().and_then(Runtime::next_deadline);
         self.groups.values().filter_map(GroupMetadata::next_deadline).chain(write).min()

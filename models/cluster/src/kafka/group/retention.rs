@@ -55,7 +55,7 @@ impl GroupCoordinator {
         if is_unused {
             self.groups.remove(name);
             records.push(CoordinatorRecord::GroupTombstone(name.clone()));
-            host.ctx.observe(Observation::GroupDeleted { group: name.clone() });
+            self.observe_deletion(host, name);
         }
         if !records.is_empty() {
             let partition = self.partition_of(name);

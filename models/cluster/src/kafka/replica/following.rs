@@ -176,6 +176,8 @@ impl ReplicaManager {
                     {
                         partition.take_high_watermark(ctx, &mut self.shared, start);
                         partition.take_log_start(ctx, &mut self.shared, start);
+                        // Their sequences and open transactions may never have been committed either.
+                        partition.log.reload_producers();
                         if let Some(fetcher) = self.fetchers.get_mut(key) {
                             fetcher.touch(id);
                         }

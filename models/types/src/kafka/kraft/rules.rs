@@ -82,6 +82,7 @@ const MORE_OF_KRAFT: &[Defect] = &[
     Defect::StaleElrIndex,
     Defect::ExpiryRetryEndsSession,
     Defect::OffsetsReadTooEarly,
+    Defect::AssignmentOnWallClock,
 ];
 
 /// Returns whether a bug exists only in KRaft mode.

@@ -50,6 +50,7 @@ impl GroupCoordinator {
         let session = session_timeout(&self.config);
         let filters_target = self.is_since_4(2);
         let refuses_zero = self.defects.has(Defect::EpochZeroRefused);
+        let waits_for_clock = self.defects.has(Defect::AssignmentOnWallClock);
         let group = self.consumer_group(request)?;
         let mut state = ConsumerGroupState::clone(&group.state);
         if request.member_epoch < ConsumerHeartbeat::JOIN {
@@ -75,7 +76,8 @@ impl GroupCoordinator {
         state.members.insert(id, member.clone());
         target::update_epoch(&mut state, host.cache, members_changed);
         // `canComputeNextTargetAssignment` reads the wall clock, so a step backwards delays the assignment.
-        let is_recent = group.assigned_at.is_some_and(|at| millis(host.ctx.wall) < millis(at + ASSIGNMENT_INTERVAL));
+        let assigned_at = group.assigned_at.filter(|at| waits_for_clock || *at <= host.ctx.wall);
+        let is_recent = assigned_at.is_some_and(|at| millis(host.ctx.wall) < millis(at + ASSIGNMENT_INTERVAL));
         if state.epoch > state.target_epoch && !(rules.batches_assignments && is_recent) {
             target::update_target(&mut state, host.cache);
             group.topic_ids.on_target(&state, host.cache);

@@ -3,6 +3,7 @@
 use faultline_types::application::Blob;
 use faultline_types::fingerprint::Unhashed;
 use faultline_types::kafka::group::consumer::{ConsumerHeartbeat, ConsumerHeartbeatResponse};
+use faultline_types::kafka::group::events::MembershipEvent;
 use faultline_types::observation::GroupState;
 
 use super::*;
@@ -69,8 +70,13 @@ fn full_heartbeat(member: MemberId, member_epoch: i32, owned: &[TopicPartition])
 impl Cluster {
     fn of_release(release: &str) -> Self {
         let rules = KraftRelease::parse(release).expect("a modelled release").rules();
-        let mut cluster =
-            Self::new(Defects::NONE.with(Defect::ExpiryRetryEndsSession).with(Defect::OffsetsReadTooEarly), &[]);
+        let mut cluster = Self::new(
+            Defects::NONE
+                .with(Defect::ExpiryRetryEndsSession)
+                .with(Defect::OffsetsReadTooEarly)
+                .with(Defect::AssignmentOnWallClock),
+            &[],
+        );
         for id in 0..2 {
             if let (true, Node::Broker(broker)) = (rules.coordinator_runtime, cluster.harness.process_mut(id)) {
                 broker.groups = broker.groups.clone().with_runtime(rules, Span::ZERO);
@@ -387,4 +393,23 @@ fn writes_within_the_linger_time_share_a_record_batch() {
     assert_eq!(batch.values.len(), 2 * partitions().len());
     let committed = GroupResponse::Commit(ErrorCode::None);
     assert!(cluster.broker(0).answers.ends_with(&[committed.clone(), committed]));
+}
+
+#[test]
+fn the_uncommitted_states_of_a_deleted_group_are_not_reported_for_its_successor() {
+    let mut cluster = Cluster::of_release("4.0");
+    cluster.beat(0, A, 0, &[]);
+    cluster.harness.hold(0, 1);
+    cluster.answer(0, full_heartbeat(A, ConsumerHeartbeat::LEAVE, &[]));
+    cluster.answer(0, GroupRequest::Delete(group()));
+    cluster.answer(0, full_heartbeat(B, 0, &[]));
+    cluster.harness.release(0, 1);
+    cluster.run_secs(1);
+
+    let epochs = cluster.seen(|_, what| {
+        let Observation::Membership { event, .. } = what else { return None };
+        let MembershipEvent::Committed { state, .. } = &**event else { return None };
+        Some(state.epoch)
+    });
+    assert_eq!(epochs, [1, 1]);
 }
