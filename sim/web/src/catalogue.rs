@@ -55,7 +55,7 @@ pub(crate) const LAYOUTS: [(&str, &str, &str); 5] = [
 ];
 
 /// The bugs that `docs/findings/kafka-defects.md` lists as confirmed on real brokers.
-pub(crate) const BUGS: [&str; 23] = [
+pub(crate) const BUGS: [&str; 26] = [
     "markers-before-commit",
     "stale-offsets-after-abort",
     "controller-vacancy-missed",
@@ -79,6 +79,9 @@ pub(crate) const BUGS: [&str; 23] = [
     "removed-replica-in-elr",
     "single-voter-commits-early",
     "stale-elr-index",
+    "offsets-read-too-early",
+    "expiry-retry-ends-session",
+    "assignment-on-wall-clock",
 ];
 
 pub(crate) fn list() -> Result<Value, String> {
