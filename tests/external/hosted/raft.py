@@ -13,7 +13,7 @@ DUMP_SECONDS = 20
 
 
 def main() -> None:
-    """Run the campaign. Its JVM is killed at the end, so the coverage is read periodically and lacks the last seconds."""
+    """Run the campaign. Its JVM is killed at the end, so coverage is read periodically and lacks the last seconds."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("out", type=Path, help="the directory for the campaign and its coverage, which `run` passes")
     parser.add_argument("--seeds", default="0..256")

@@ -96,7 +96,8 @@ final class Replicas implements OffsetsLogs.Storage {
   }
 
   boolean isCommitted(int partition) {
-    boolean isLingering = modelLogs.get(partition).get("is_lingering").asBoolean();
+    JsonNode model = modelLogs.get(partition);
+    boolean isLingering = model != null && model.get("is_lingering").asBoolean();
     return !isLingering && logs.get(partition).committed == logs.get(partition).end;
   }
 
