@@ -27,6 +27,7 @@ final class Cluster {
   // Each port stays bound until its server starts, so that no other socket gets it.
   private final Map<Integer, ServerSocket> ports = new HashMap<>();
   private final Map<Integer, Integer> relayPorts = new HashMap<>();
+  private final Map<Integer, List<Path>> disks = new HashMap<>();
   private final Map<Integer, KafkaRaftServer> running = new ConcurrentHashMap<>();
 
   Cluster(List<Integer> controllers, List<Integer> brokers, Map<String, String> overrides)
@@ -46,6 +47,16 @@ final class Cluster {
     for (int node : ports.keySet()) {
       relayPorts.put(node, network.relay(node, ports.get(node).getLocalPort()));
     }
+  }
+
+  /** Gives a broker log directories apart from its metadata. Call this before it is formatted. */
+  List<Path> useDisks(int broker, int count) {
+    var paths = new ArrayList<Path>();
+    for (int disk = 1; disk <= count; disk++) {
+      paths.add(root.resolve("node" + broker + "-disk" + disk));
+    }
+    disks.put(broker, paths);
+    return paths;
   }
 
   void formatAndStart() throws Exception {
@@ -127,6 +138,11 @@ final class Cluster {
     properties.put("controller.quorum.voters", voters.toString());
     properties.put("controller.listener.names", "CONTROLLER");
     properties.put("log.dirs", directory(node).toString());
+    if (disks.containsKey(node)) {
+      List<String> paths = disks.get(node).stream().map(Path::toString).toList();
+      properties.put("log.dirs", String.join(",", paths));
+      properties.put("metadata.log.dir", directory(node).toString());
+    }
     // The default takes 128 MiB of the shared heap for each broker.
     properties.put("log.cleaner.dedupe.buffer.size", "2097152");
 
