@@ -257,6 +257,7 @@ fn a_gate_on_a_duration_gets_the_exact_pace_and_a_stored_campaign_keeps_its_own(
         (scenario.workload.records_per_second, scenario.cluster.kafka.brokers[0].config.replica_fetch_wait_max_ms)
     };
     assert_eq!(pace("--max-lost 0"), (2, 2_000));
+    assert_eq!(pace("--max-lost 0 --set replica.fetch.wait.max.ms=321"), (2, 321));
     assert_eq!(pace("--max-outage 10m"), (8, 500));
 
     assert_contains(&fuzz("--max-lost 0 --out campaign"), &["1 of 1 schedule", "longer idle polls"]);

@@ -54,6 +54,8 @@ const LONG_RUN_SESSION_PAUSE: Span = Span::from_secs(3);
 const MIRROR_HEARTBEAT_SECONDS: u32 = 10;
 /// Longest stretched wait of an idle fetch, in milliseconds.
 const IDLE_WAIT_MS: u32 = 2_000;
+/// Default of `replica.fetch.wait.max.ms`, `fetch.max.wait.ms` and `metadata.max.idle.interval.ms`.
+const DEFAULT_WAIT_MS: u32 = 500;
 /// A stretched wait is at most this fraction of a timeout that it feeds.
 const WAITS_PER_TIMEOUT: u32 = 3;
 /// Stretched interval between the no-op records of an idle metadata log, in milliseconds.
@@ -134,19 +136,32 @@ fn stretch(wait_ms: &mut u32, timeout_ms: u32) {
 
 /// Lengthens the waits of idle fetches, well within the timeouts that they feed. A record still ends a wait at once.
 pub fn stretch_idle_polls(scenario: &mut Scenario) {
+    stretch_polls(scenario, |_| true);
+}
+
+/// Like [`stretch_idle_polls`], but keeps each wait that a user has changed from its default.
+pub fn stretch_default_polls(scenario: &mut Scenario) {
+    stretch_polls(scenario, |wait_ms| wait_ms == DEFAULT_WAIT_MS);
+}
+
+fn stretch_polls(scenario: &mut Scenario, may_change: fn(u32) -> bool) {
     let kafka = &mut scenario.cluster.kafka;
     for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
         let timeout_ms = config.replica_lag_time_max_ms.min(config.replica_socket_timeout_ms);
-        stretch(&mut config.replica_fetch_wait_max_ms, timeout_ms);
+        if may_change(config.replica_fetch_wait_max_ms) {
+            stretch(&mut config.replica_fetch_wait_max_ms, timeout_ms);
+        }
     }
     for config in scenario.workload.consumers.iter_mut().map(|group| &mut group.config) {
         // A fetch that waits for more than one byte delays records.
-        if config.fetch_min_bytes <= 1 {
+        if config.fetch_min_bytes <= 1 && may_change(config.fetch_max_wait_ms) {
             stretch(&mut config.fetch_max_wait_ms, config.request_timeout_ms);
         }
     }
     // Zero turns the no-op records off.
-    if let Some(quorum) = kafka.quorum.as_mut().filter(|quorum| quorum.config.max_idle_interval_ms > 0) {
+    if let Some(quorum) = kafka.quorum.as_mut().filter(|quorum| quorum.config.max_idle_interval_ms > 0)
+        && may_change(quorum.config.max_idle_interval_ms)
+    {
         quorum.config.max_idle_interval_ms = quorum.config.max_idle_interval_ms.max(NO_OP_INTERVAL_MS);
     }
 }

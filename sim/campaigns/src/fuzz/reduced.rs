@@ -54,7 +54,7 @@ fn scenario(whole: &Scenario, configuration: Configuration, options: Options) ->
     reduced.phases.quiet_hold = swarm::hold(&reduced);
     if options.sparse_pace {
         thin_out_records(&mut reduced);
-        load::stretch_idle_polls(&mut reduced);
+        load::stretch_default_polls(&mut reduced);
     }
     (reduced != *whole).then_some(reduced)
 }

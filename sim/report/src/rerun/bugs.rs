@@ -55,7 +55,7 @@ pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunRes
     }
     if is_hosted(&plan.scenario)
         && let Some(unknown) = result.causes.iter_mut().find(|cause| cause.id == CauseId::Violation)
-        && let Some(text) = finished.recorded.violation.as_ref().and_then(|first| suspect_on_models(plan, &first.law))
+        && let Some(text) = finished.recorded.violation.as_ref().and_then(|first| suspect_of_hosted(plan, &first.law))
     {
         unknown.text = text;
     }
@@ -100,10 +100,34 @@ pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
     Some(if cause.id == CauseId::KnownDefect { cause } else { hazard(plan).unwrap_or(cause) })
 }
 
+/// Names the known bugs that may have made a run with Kafka's own code violate `invariant`.
+pub fn suspect_of_hosted(hosted: &Plan, invariant: &str) -> Option<String> {
+    Invariant::named(invariant)?;
+    suspect_on_models(hosted, invariant).or_else(|| suspect_in_modelled_parts(hosted, invariant))
+}
+
+/// Names a known bug of the parts that a hosted run leaves to the models. Only those have flags.
+fn suspect_in_modelled_parts(hosted: &Plan, invariant: &str) -> Option<String> {
+    let mut budget = Budget::THOROUGH;
+    let mut passes_without = |bugs: &[Defect]| {
+        let rerun = budget.run(0, || begin_without(hosted, bugs), &mut |_: &Observed| {});
+        rerun.is_ok_and(|finished| finished.recorded.violation.is_none())
+    };
+
+    // Each rerun takes seconds, so one clears all suspects first.
+    let all = suspects(invariant, present(hosted));
+    if all.is_empty() || !passes_without(&all) {
+        return None;
+    }
+    let bug = all.iter().find(|bug| all.len() == 1 || passes_without(&[**bug]))?;
+    Some(format!(
+        "Known bug {bug} of the modelled parts violates {invariant}: with the bug fixed, the same run does not."
+    ))
+}
+
 /// Names the known bugs through which the models violate `invariant` on a schedule that Kafka's own code failed. That is
 /// evidence and no proof, since the two runs differ in their timing.
-pub fn suspect_on_models(hosted: &Plan, invariant: &str) -> Option<String> {
-    Invariant::named(invariant)?;
+fn suspect_on_models(hosted: &Plan, invariant: &str) -> Option<String> {
     let scenario = std::sync::Arc::new(faultline_scenario::hosted::on_models(&hosted.scenario));
     let mut budget = Budget::THOROUGH;
     for attempt in 0..MODEL_SEEDS {

@@ -113,7 +113,7 @@ fn rerun(group: &Group, replays: Replays<'_>) -> Result<String, String> {
     let plan = plan(group, replays)?;
     if is_hosted(&plan.scenario) {
         let why = "known bugs are untested, as Kafka's code has no bug flags";
-        return bugs::suspect_on_models(&plan, &group.law).ok_or_else(|| why.to_owned());
+        return bugs::suspect_of_hosted(&plan, &group.law).ok_or_else(|| why.to_owned());
     }
     Ok(bugs::cause(&plan, &group.law).ok_or("a rerun with this build did not reach the violation")?.text)
 }

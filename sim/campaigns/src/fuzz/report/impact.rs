@@ -221,8 +221,9 @@ impl<'a> Impacts<'a> {
         let allowed = self.results.values().filter(|result| result.allowed.is_some()).count();
         let mut text = match allowed {
             0 => format!("PASS  {all} met every invariant and gate, and no record was lost."),
+            _ if allowed == self.results.len() => format!("PASS  {all} hit an allowed known bug."),
             _ => format!(
-                "PASS  {allowed} of {all} hit an allowed known bug. The others met every invariant and gate, and lost no record."
+                "PASS  {all} met every invariant and gate and lost no record, except {allowed} that hit an allowed known bug."
             ),
         };
 

@@ -8,6 +8,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
 
+use crate::result::causes::as_advice;
 use crate::result::{Finding, Kind};
 
 /// Returns the allowed damage that no count of records shows.
@@ -64,7 +65,19 @@ pub(super) fn not_recovered(scenario: &Scenario, finished: &Finished) -> Vec<Cau
         let condition = TopicNames::of(scenario).in_cluster(cluster).translate(without_state(condition, ": "));
         let reason = reasons(report).next().map(|reason| format!(": {reason}")).unwrap_or_default();
         let text = format!("{prefix}At the end of the run, {condition} ({}){reason}.", report.name);
-        Some(Cause { cluster, ..Cause::new(CauseId::NotRecovered, Symptom::NoRecovery, finished.outcome.ended, text) })
+        let cause =
+            Cause { cluster, ..Cause::new(CauseId::NotRecovered, Symptom::NoRecovery, finished.outcome.ended, text) };
+
+        // No setting helps here, so no rerun would propose this.
+        let own = scenario.seen_from(cluster).cluster;
+        let (count, voters) = match own.kafka.quorum.as_ref().filter(|_| own.kafka.is_kraft()) {
+            Some(quorum) => (quorum.controllers.len(), "controllers"),
+            None => (own.zookeeper.servers.len(), "ZooKeeper servers"),
+        };
+        if count < 3 && reasons(report).any(|reason| reason == Permit::NoSurvivingQuorum.reason()) {
+            return Some(cause.with_fix(as_advice(&format!("Run three {voters}, each on a host of its own."))));
+        }
+        Some(cause)
     };
 
     if finished.clusters.is_empty() {
