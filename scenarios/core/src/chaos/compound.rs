@@ -318,7 +318,8 @@ impl<'a> CompoundFault<'a> {
         self.finish()
     }
 
-    /// Members of a group leave and return in quick succession, while the coordinator hears late from some of them.
+    /// Members of a group leave and return in quick succession, while their coordinator is slow to reach, cannot commit
+    /// its records, or fails.
     pub(super) fn rough_rebalance(mut self) -> Vec<Planned> {
         let deployment = self.scenario.deployment();
         let mut members = Vec::new();
@@ -342,11 +343,27 @@ impl<'a> CompoundFault<'a> {
             after += down + self.log(RESPONSE_LOSS);
         }
 
-        let route =
-            Route::between(Place::Host(HostSelector::Host(late.host)), host_of(ProcessSelector::LeaderOf(partition)));
-        let (flows, delay) = (super::connections::flows(self.random), self.log(SLOW));
-        let length = after + self.log(DEGRADED);
-        self.add(Span::ZERO, length, Fault::FlowDelay { route, flows, delay });
+        let coordinator = ProcessSelector::LeaderOf(partition);
+        let place = |host| Place::Host(HostSelector::Host(host));
+        match self.random.below(3) {
+            0 => {
+                let route = Route::between(place(late.host), host_of(coordinator));
+                let (flows, delay) = (super::connections::flows(self.random), self.log(SLOW));
+                let length = after + self.log(DEGRADED);
+                self.add(Span::ZERO, length, Fault::FlowDelay { route, flows, delay });
+            }
+            1 => {
+                let brokers = self.scenario.cluster.kafka.brokers.iter().map(|broker| place(broker.host));
+                let route = Route::mutual(vec![host_of(coordinator)], brokers.collect());
+                let length = after + self.log(RESPONSE_LOSS);
+                self.add(Span::ZERO, length, Fault::cut(route));
+            }
+            _ => {
+                // The next coordinator knows only what this one has stored.
+                let down = self.log(DOWNTIME);
+                self.add(after, down, Fault::Kill { process: coordinator });
+            }
+        }
         self.finish()
     }
 

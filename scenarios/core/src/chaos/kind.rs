@@ -245,7 +245,7 @@ kinds! {
     PortCut = "port-cut" needs Kafka: Wan 6, Control 6, Applications 6;
     /// The links between a broker and the clients are slow.
     ClientDelay = "client-delay" needs Kafka: Wan 3, Applications 8;
-    /// Compound fault: members of a group restart while the coordinator hears late from some of them.
+    /// Compound fault: members of a group restart while their coordinator is slow to reach, cannot commit, or fails.
     RoughRebalance = "rough-rebalance" needs Coordinators: Applications 14;
     /// Compound fault: a broker reconnects while a peer's name resolves wrongly.
     WrongAddress = "wrong-address" needs Kafka: Stories 3;

@@ -291,7 +291,14 @@ fn warm_up(scenario: &Scenario) -> Span {
         Some(_) => Span::ZERO,
         None => Span::from_ms(u64::from(config.init_limit) * u64::from(config.tick_time)),
     };
-    scenario.phases.warm_up.max(scenario.start_up.1 + init_limit + FIRST_CONTROLLER)
+
+    // An ensemble that is split in halves takes that long, and a broker may just have given up on it.
+    let servers = scenario.cluster.zookeeper.servers.len();
+    let restart = match scenario.supervisor {
+        Restart::After(delay) if servers > 2 && servers.is_multiple_of(2) => delay + scenario.start_up.1,
+        _ => Span::ZERO,
+    };
+    scenario.phases.warm_up.max(scenario.start_up.1 + init_limit + restart + FIRST_CONTROLLER)
 }
 
 /// Returns how long a configuration must stay healthy, at most the scenario's `quiet_hold`. This is long enough for the

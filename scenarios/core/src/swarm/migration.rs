@@ -7,6 +7,7 @@ use crate::Scenario;
 use crate::chaos::{ChaosKind, Group};
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
 use crate::migration::{add_controllers, controller_sites};
+use crate::netem::Netem;
 use crate::operation::Operation;
 use crate::operation::migration::{Goal, MigrationStep, Mistake};
 use crate::schedule::Planned;
@@ -24,6 +25,8 @@ const QUORUM_START: Span = Span::from_secs(4);
 const PAUSE: Span = Span::from_secs(60);
 /// Longest network partition between the controllers and ZooKeeper.
 const OUTAGE: Span = Span::from_secs(180);
+/// Range of the delay between the controllers and a slow ZooKeeper, in milliseconds.
+const SLOW_ZOOKEEPER_MS: (u64, u64) = (100, 1_000);
 
 /// Gives a generated cluster its controllers: in the proposed sites, or in random ones.
 pub(super) fn place_controllers(scenario: &mut Scenario, config_number: u64) {
@@ -58,6 +61,12 @@ pub(super) fn add_runbook(generated: &mut Vec<Planned>, scenario: &Scenario, see
         let length = if step.goal == Goal::Quorum { QUORUM_START } else { roll };
         let pause = Span::from_ms(random.log_uniform(500, PAUSE.as_ms()));
         windows.push((at, length + pause));
+        if step.mistakes.contains(&Mistake::FinalizeEarly) {
+            // The mistake takes effect only when that controller is elected.
+            let failover =
+                Planned::new(at + length + pause, PER_NODE, Fault::Kill { process: ProcessSelector::Controller });
+            steps.push(Planned { cluster: scenario.cluster_id, ..failover });
+        }
         let fault = Fault::step(Operation::Migrate(step));
         steps.push(Planned { cluster: scenario.cluster_id, ..Planned::new(at, Span::ZERO, fault) });
         at += length + pause;
@@ -68,22 +77,32 @@ pub(super) fn add_runbook(generated: &mut Vec<Planned>, scenario: &Scenario, see
     generated.iter_mut().for_each(|planned| planned.at = planned.at - first + target);
     if random.chance(1, 3) {
         generated.extend(disturb_dual_write(scenario, target, &mut random));
+    } else if random.chance(1, 4) {
+        // The driver blocks on ZooKeeper, so a slow link lets elections and registrations overtake it.
+        let netem = Netem::delay(Span::from_ms(random.log_uniform(SLOW_ZOOKEEPER_MS.0, SLOW_ZOOKEEPER_MS.1)));
+        let fault = Fault::Impair { route: between_stores(scenario), netem };
+        generated.push(Planned { cluster: scenario.cluster_id, ..Planned::new(start, length, fault) });
     }
     generated.extend(steps);
+}
+
+/// Returns the route between ZooKeeper and the controllers.
+fn between_stores(scenario: &Scenario) -> Route {
+    let cluster = &scenario.cluster;
+    let place = |host| Place::Host(HostSelector::Host(host));
+    let servers = cluster.zookeeper.servers.iter().map(|it| place(it.host)).collect();
+    let controllers = cluster.kafka.quorum.iter().flat_map(|it| &it.controllers).map(|it| place(it.host)).collect();
+    Route::mutual(servers, controllers)
 }
 
 /// Returns a fault between the controllers and ZooKeeper, which no other kind singles out. Half of them come with a
 /// broker failure, which gives the controller something to write.
 fn disturb_dual_write(scenario: &Scenario, at: Span, random: &mut Random) -> Vec<Planned> {
-    let cluster = &scenario.cluster;
-    let place = |host| Place::Host(HostSelector::Host(host));
-    let servers = cluster.zookeeper.servers.iter().map(|it| place(it.host)).collect();
-    let controllers = cluster.kafka.quorum.iter().flat_map(|it| &it.controllers).map(|it| place(it.host)).collect();
-    let route = Route { both_ways: random.chance(2, 3), ..Route::mutual(servers, controllers) };
+    let route = Route { both_ways: random.chance(2, 3), ..between_stores(scenario) };
     let length = Span::from_ms(random.log_uniform(5_000, OUTAGE.as_ms()));
     let mut faults = vec![Planned::new(at, length, Fault::cut(route))];
     if random.chance(1, 2) {
-        let process = ProcessSelector::Broker(random.pick(&cluster.kafka.brokers).id);
+        let process = ProcessSelector::Broker(random.pick(&scenario.cluster.kafka.brokers).id);
         let (after, down) = (random.within(0, 5_000), random.log_uniform(1_000, length.as_ms()));
         faults.push(Planned::new(at + Span::from_ms(after), Span::from_ms(down), Fault::Kill { process }));
     }
@@ -115,8 +134,8 @@ fn runbook(scenario: &Scenario, random: &mut Random) -> Vec<MigrationStep> {
             0 => steps[0].mistakes.push(Mistake::EmptyMigrationZnode),
             1 => steps.iter_mut().for_each(|step| step.mistakes.push(Mistake::NoIsrCheck)),
             2 => {
-                // The operator stops before the last controller, which is left to migrate the brokers.
-                let controllers = scenario.deployment().controllers().map(|(id, _)| id).skip(1).collect();
+                // The operator stops after one controller. With the bug's fix, two would hand the lead back and forth.
+                let controllers = scenario.deployment().controllers().map(|(id, _)| id).take(1).collect();
                 let mistakes = vec![Mistake::FinalizeEarly];
                 steps = forward(Goal::DualWrite);
                 steps.push(MigrationStep { nodes: controllers, mistakes, ..MigrationStep::to(Goal::Finalized) });

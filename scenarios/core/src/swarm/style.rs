@@ -7,7 +7,7 @@ use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
 use super::{Profile, faults};
-use crate::chaos::ChaosProfile;
+use crate::chaos::{ChaosKind, ChaosProfile};
 use crate::choice::server_hosts;
 use crate::deployment::ProcessKind;
 use crate::fault::{Fault, HostSelector, Place, Route, Unsynced};
@@ -46,6 +46,13 @@ pub(super) fn chaos(profile: Profile, configuration: &Scenario, seed: u64) -> Ch
     chaos.stretch = Some((DENSE_WINDOW.0.min(phase), DENSE_WINDOW.1.min(phase)));
     if has_steps {
         chaos.operations = DENSE_OPERATIONS;
+    }
+
+    // Under dense faults a group hardly completes a rebalance, so some schedules do nothing but disturb a few.
+    let has_groups = profile == Profile::Applications && !configuration.workload.groups().is_empty();
+    if has_groups && ChaosKind::RoughRebalance.is_possible(configuration) && random.chance(1, 7) {
+        chaos.weights = [(ChaosKind::RoughRebalance, 1)].into_iter().collect();
+        chaos.faults = (1, 4);
     }
     chaos
 }
