@@ -261,7 +261,7 @@ impl MirrorChecker {
                 let Some(at) = number(&self.info.copies, *partition) else { return };
                 let Some(key) = self.readers.get(&seen.process).map(|group| (group.clone(), at)) else { return };
                 if self.moved.contains(&key.0) && self.failed_over.insert(key.clone()) {
-                    let upstream = self.positions.of(&key);
+                    let upstream = self.positions.stored(&key);
                     checkpoint_safe::on_fail_over(
                         &self.copies[at],
                         &key.0,

@@ -54,6 +54,8 @@ impl UnreadSyncs {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Positions {
     committed: ChunkedMap<GroupPartition, u64>,
+    /// The highest offset that a coordinator has served since the last accepted commit.
+    served: ChunkedMap<GroupPartition, u64>,
     /// Offsets awaiting translation.
     due: ChunkedMap<GroupPartition, Position>,
 }
@@ -98,6 +100,7 @@ impl Positions {
         if offset < self.of(&key) {
             self.due.remove(&key);
         }
+        self.served.remove(&key);
         self.committed.insert(key, offset);
     }
 
@@ -106,8 +109,17 @@ impl Positions {
         self.committed.get(key).copied().unwrap_or(0)
     }
 
+    /// Like [`Self::of`], but includes a commit that timed out and that a later coordinator has loaded.
+    pub(super) fn stored(&self, key: &GroupPartition) -> u64 {
+        self.of(key).max(self.served.get(key).copied().unwrap_or(0))
+    }
+
     /// Records that a coordinator served a committed offset.
     pub(super) fn served(&mut self, key: GroupPartition, offset: u64, now: Instant) {
+        if offset > self.stored(&key) {
+            self.served.insert(key.clone(), offset);
+        }
+
         let Some(position) = self.due.get_mut(&key) else { return };
         if offset < position.upstream {
             // A stale offset rewinds the checkpoint, as if the group had rewound.
@@ -203,4 +215,15 @@ impl Position {
             });
         }
     }
+}
+
+#[test]
+fn a_commit_that_timed_out_is_stored_once_a_coordinator_serves_it() {
+    let (mut positions, key) = (Positions::default(), (faultline_types::id::Group("readers".into()), 0));
+    positions.committed(key.clone(), 55);
+    positions.served(key.clone(), 60, Instant::ZERO);
+    assert_eq!(positions.stored(&key), 60);
+
+    positions.committed(key.clone(), 10);
+    assert_eq!(positions.stored(&key), 10);
 }

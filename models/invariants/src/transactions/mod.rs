@@ -190,7 +190,7 @@ impl TxnInvariants {
                     self.resolved.on_unstable(replica, *first_offset, views.at);
                 }
             }
-            TxnEvent::State { record, .. } => self.resolved.on_state(record, views.at),
+            TxnEvent::State { record, cause } => self.resolved.on_state(record, *cause, views.process, views.at),
             _ => {}
         }
     }

@@ -4,6 +4,8 @@
 //! A transaction counts as unresolved if it predates the recovery phase, or has outlived its timeout.
 
 use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::id::ProcessId;
+use faultline_types::kafka::transaction::events::StateCause;
 use faultline_types::kafka::transaction::{TransactionalId, TxnRecord, TxnState};
 use faultline_types::time::Instant;
 
@@ -20,6 +22,8 @@ pub(super) struct Resolved {
     unstable: ChunkedMap<(usize, usize), (u64, Instant)>,
     /// The ids that are Ongoing or in a Prepare state, and since when.
     states: ChunkedMap<TransactionalId, (TxnState, Instant)>,
+    /// The coordinator that has last loaded each id.
+    loaded_by: ChunkedMap<TransactionalId, ProcessId>,
 }
 
 impl Resolved {
@@ -30,10 +34,16 @@ impl Resolved {
         };
     }
 
-    pub(super) fn on_state(&mut self, record: &TxnRecord, at: Instant) {
+    pub(super) fn on_state(&mut self, record: &TxnRecord, cause: StateCause, coordinator: ProcessId, at: Instant) {
+        if cause == StateCause::Load {
+            self.loaded_by.insert(record.id.clone(), coordinator);
+        }
+
+        // After a pause, a replaced coordinator may still apply a state that its successor has long ended.
+        let is_replaced = self.loaded_by.get(&record.id).is_some_and(|owner| *owner != coordinator);
         if !matches!(record.state, TxnState::Ongoing | TxnState::Prepare(_)) {
             self.states.remove(&record.id);
-        } else if self.states.get(&record.id).is_none_or(|(state, _)| *state != record.state) {
+        } else if !is_replaced && self.states.get(&record.id).is_none_or(|(state, _)| *state != record.state) {
             self.states.insert(record.id.clone(), (record.state, at));
         }
     }
@@ -73,4 +83,31 @@ impl Resolved {
 
 fn is_late(since: Instant, quiet: Option<Instant>, views: Views<'_>) -> bool {
     Some(since) < quiet || views.roster.config.transactions.as_ref().is_some_and(|it| since + it.longest < views.at)
+}
+
+#[test]
+fn a_replaced_coordinator_does_not_reopen_a_transaction() {
+    use faultline_types::id::ProducerId;
+    use faultline_types::kafka::transaction::{Outcome, ProducerEpoch};
+
+    let mut resolved = Resolved::default();
+    let mut is_open_after = |state, cause, coordinator| {
+        let record = TxnRecord {
+            id: TransactionalId("writer".into()),
+            producer: ProducerEpoch { id: ProducerId(0), epoch: 0 },
+            next_id: None,
+            previous_id: None,
+            timeout: Default::default(),
+            state,
+            partitions: Default::default(),
+            started: Default::default(),
+            is_bumped: false,
+        };
+        resolved.on_state(&record, cause, ProcessId(coordinator), Instant::ZERO);
+        !resolved.states.is_empty()
+    };
+    assert!(is_open_after(TxnState::Ongoing, StateCause::Load, 2));
+    assert!(!is_open_after(TxnState::Complete(Outcome::Abort), StateCause::Markers, 2));
+    assert!(!is_open_after(TxnState::Ongoing, StateCause::Request, 1));
+    assert!(is_open_after(TxnState::Ongoing, StateCause::Request, 2));
 }
