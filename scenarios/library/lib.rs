@@ -226,6 +226,8 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "expiry-retry-ends-session",
     "offsets-read-too-early",
     "assignment-on-wall-clock",
+    "leader-on-failed-disk",
+    "marker-skipped-at-start",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

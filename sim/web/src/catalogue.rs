@@ -55,7 +55,7 @@ pub(crate) const LAYOUTS: [(&str, &str, &str); 5] = [
 ];
 
 /// The bugs that `docs/findings/kafka-defects.md` lists as confirmed on real brokers.
-pub(crate) const BUGS: [&str; 26] = [
+pub(crate) const BUGS: [&str; 28] = [
     "markers-before-commit",
     "stale-offsets-after-abort",
     "controller-vacancy-missed",
@@ -82,6 +82,8 @@ pub(crate) const BUGS: [&str; 26] = [
     "offsets-read-too-early",
     "expiry-retry-ends-session",
     "assignment-on-wall-clock",
+    "leader-on-failed-disk",
+    "marker-skipped-at-start",
 ];
 
 pub(crate) fn list() -> Result<Value, String> {

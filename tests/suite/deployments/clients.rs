@@ -11,7 +11,7 @@ use scenarios::schedule::Schedule;
 use sim::report::answer::{Answer, Status};
 use sim::run::Run;
 
-use crate::{failures, parse, replaced, watch};
+use crate::{failures, parse, replaced, run, watch};
 
 const GROUP: &str = include_str!("../../data/kraft-group.yaml");
 const MIRROR: &str = include_str!("../../data/kraft-mirror.yaml");
@@ -330,4 +330,25 @@ fn librdkafka_waits_for_a_leaders_handshake_only_if_its_host_accepts_connections
         }
         assert_eq!(longest.as_ms() / 1_000, expected, "{fault}");
     }
+}
+
+#[test]
+fn an_error_that_a_paused_producer_reads_too_late_duplicates_the_next_batch() {
+    let violation = |defects: &str| {
+        let scenario = parse(&format!(
+            "name: late-error
+base: removed-replica-in-elr
+cluster: {{kafka: {{defects: [{defects}]}}}}
+workload: {{records_per_second: 1, producers: [{{host: app, options: {{request.timeout.ms: 2000, delivery.timeout.ms: 5000}}}}]}}
+phases: {{faults: 20s}}
+schedule:
+  steps: []
+  faults:
+    - {{at: 0s, for: 8s, fault: pause, process: broker3}}
+    - {{at: 2s, for: 3800ms, fault: pause, process: producer-london-1}}"
+        ));
+        run(&scenario, 1).outcome.violation.map(|violation| violation.law)
+    };
+    assert_eq!(violation("duplicate-after-epoch-bump").as_deref(), Some("J-DUPLICATE"));
+    assert_eq!(violation(""), None);
 }

@@ -171,3 +171,22 @@ fn an_aborted_copy_leaves_a_restarted_broker_fenced() {
         assert_eq!(finished.outcome.violation.map(|it| it.law).as_deref(), Some("L-ALL-REGISTERED"), "{version}");
     }
 }
+
+#[test]
+fn a_topic_that_is_created_again_during_dual_write_loses_its_properties() {
+    let schedule = "{steps: [{step: migrate, to: dual-write}, \
+        {step: set-config, topic: audit, options: {min.insync.replicas: 1}}, \
+        {step: delete-topic, topic: audit}, {step: create-topic, topic: audit}]}";
+    assert_eq!(first_violation("fixed", schedule), None);
+}
+
+#[test]
+fn the_fixed_copy_elects_an_only_replica_that_has_restarted_meanwhile() {
+    let scenario = parse(
+        "name: only-replica
+base: copy-misses-restart
+cluster: {kafka: {defects: []}}
+workload: {topics: [{name: orders, assignment: [[2]], options: {min.insync.replicas: 1}}]}",
+    );
+    assert_eq!(failures(&run(&scenario, 1)), [""; 0]);
+}

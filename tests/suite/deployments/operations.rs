@@ -393,3 +393,50 @@ fn a_wait_step_changes_no_rule_and_no_count_of_checks() {
         }
     }
 }
+
+#[test]
+fn a_cancelled_replica_is_deleted_although_its_leader_has_just_added_it_to_the_isr() {
+    let scenario = parse(
+        "topology: {sites: [a], hosts: {k1: {site: a}, k2: {site: a}, k3: {site: a}, k4: {site: a}, zk: {site: a}, app: {site: a}}}
+cluster:
+  zookeeper: {version: fixed, servers: {1: zk}}
+  kafka:
+    version: fixed
+    options: {inter.broker.protocol.version: 2.1, replica.fetch.backoff.ms: 50}
+    brokers: {1: k1, 2: k2, 3: k3, 4: k4}
+workload: {topics: [{name: orders, assignment: [[1]]}], records_per_second: 1, admin: app, producers: [{host: app}], consumers: []}
+phases: {faults: 20s, quiet_hold: 10s}
+schedule:
+  steps:
+    - {at: 1s, step: reassign, topic: orders, partitions: 0, replicas: [1, 2, 3, 4]}
+    - {at: 6s, step: cancel-reassignment, topic: orders}
+  faults:
+    - {at: 0s, for: 15s, fault: delay, between: [zk, [k1, k2, k3, k4]], delay: 200ms}
+    - {at: 0s, for: 6650ms, fault: cut, mode: reset, between: [k1, k2]}
+    - {at: 0s, for: 12s, fault: cut, mode: reset, between: [k1, k4]}",
+    );
+    // The race needs broker 1 or 3 as the controller.
+    for seed in 0..4 {
+        assert_eq!(failures(&crate::run(&scenario, seed)), [""; 0], "seed {seed}");
+    }
+}
+
+#[test]
+fn a_new_producer_writes_to_a_topic_that_has_fewer_partitions_than_its_predecessor_knew() {
+    let scenario = parse(
+        "name: fewer-partitions
+base: storage-error-ends-markers
+cluster: {kafka: {defects: []}}
+workload:
+  topics: [{name: orders, assignment: [[2, 3]]}]
+  records_per_second: 4
+  producers: [{host: app, options: {transaction.timeout.ms: 3000, metadata.max.age.ms: 1000}, transactions: {commit_interval: 2s}}]
+schedule:
+  steps:
+    - {at: 0s, step: add-partitions, topic: orders, count: 8}
+    - {at: 17s, step: delete-topic, topic: orders}
+    - {step: create-topic, topic: orders}
+  faults: [{at: 7s, for: 16s, fault: pause, process: producer-london-1}]",
+    );
+    assert_eq!(failures(&crate::run(&scenario, 1)), [""; 0]);
+}

@@ -35,17 +35,37 @@ impl NoOffline {
     /// Reports the offline partitions.
     pub(crate) fn unmet(&self, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for partition in (0..self.since.len()).filter(|partition| is_offline(*partition, views)) {
-            unmet.add(self.since[partition].unwrap_or(views.at), Subject::Leader(partition), || {
+            // A failed disk waives a partition's leader, but not the controller's choice of that disk.
+            let subject =
+                if is_led_from_failed_dir(partition, views) { Subject::Quorum } else { Subject::Leader(partition) };
+            unmet.add(self.since[partition].unwrap_or(views.at), subject, || {
                 format!("{} has no active leader: {}", views.roster.name(partition), views.partition_state(partition))
             });
         }
     }
 }
 
+/// Returns whether the stored leader is a replica that the controller knows to be offline, while another could lead.
+fn is_led_from_failed_dir(partition: usize, views: Views<'_>) -> bool {
+    let has_failed = |id| views.store.is_in_failed_dir(id, views.roster.name(partition));
+    if !views.store.partition(partition).and_then(|state| state.leader).is_some_and(has_failed) {
+        return false;
+    }
+
+    let is_active = |id| views.roster.broker_number(id).is_some_and(|it| views.store.broker_epoch(it).is_some());
+    let eligible = &views.store.reserve(partition).eligible;
+    let elects_any = views.settings.always_elects_unclean(views.roster.name(partition).topic, views);
+    let mut replicas = views.store.replicas(partition).unwrap_or_default().iter();
+    replicas.any(|id| (elects_any || eligible.contains(id)) && is_active(*id) && !has_failed(*id))
+}
+
 fn is_offline(partition: usize, views: Views<'_>) -> bool {
     let Some(state) = views.store.partition(partition).filter(|_| views.store.is_live(partition)) else { return false };
     let number =
         |id| views.roster.broker_number(id).filter(|broker| !views.roster.is_lost(views.roster.brokers[*broker].1));
+    if is_led_from_failed_dir(partition, views) {
+        return true;
+    }
     let leads = |broker| views.leaders.term(broker, partition).is_some_and(|term| term.epoch == state.leader_epoch);
     if state.leader.and_then(number).is_some_and(leads) {
         return false;

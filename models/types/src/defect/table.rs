@@ -477,7 +477,7 @@ defects! {
     /// as proof that it was not written, bumps its epoch and sends it again. The first attempt can still arrive on an
     /// abandoned connection, so the leader appends the batch under both epochs. In `TransactionManager.canRetry`, all
     /// versions since KIP-360; found by fuzzing. Faultline's fix: a leader that has rejected a sequence number also
-    /// rejects it on older connections.
+    /// rejects it on older connections, and an error that arrives as its batch expires bumps no epoch.
     DuplicateAfterEpochBump = "X19", "duplicate-after-epoch-bump", Kafka {
         ticket: "TransactionManager.canRetry, no ticket found", invariants: ["J-DUPLICATE"], fixed_in: "never", since: "2.5.0",
     }
@@ -922,9 +922,9 @@ defects! {
     StaticLeaderMissesPartitions = "X35", "static-leader-misses-partitions", Kafka {
         ticket: "ConsumerCoordinator.onLeaderElected, no ticket found", invariants: ["L-GROUP-STABLE", "L-CONSUME"], fixed_in: "never", since: "2.3.0",
     }
-    /// KAFKA-9199: the limit of five requests in flight holds per connection, so after a leader change a retry can be
-    /// older than the five batches that the leader remembers. It is rejected until it expires, and the next ones are
-    /// written again under a new epoch. Faultline's fix: the leader searches its log for such a retry.
+    /// KAFKA-9199: a leader remembers five batches of a producer, and after a restart only one. It rejects the retry of
+    /// an older batch, so the producer writes batches again under a new epoch. Faultline's fix: the leader searches its
+    /// log for such a retry.
     RetryOutsideWindow = "X36", "retry-outside-window", Kafka {
         ticket: "KAFKA-9199", invariants: ["J-NONMONOTONIC-SEND", "J-DUPLICATE", "L-PRODUCE"], fixed_in: "never", since: "1.0.0",
     }
@@ -1000,5 +1000,15 @@ defects! {
     /// clock has caught up with the last one. Faultline's fix: an assignment from the future delays no other.
     AssignmentOnWallClock = "X47", "assignment-on-wall-clock", Kafka {
         ticket: "GroupMetadataManager.canComputeNextTargetAssignment, no ticket found", invariants: ["L-GROUP-STABLE", "L-CONSUME"], fixed_in: "never", since: "4.3.0",
+    }
+    /// No ticket, KRaft mode: if one heartbeat unfences a broker and reports a failed log directory, a replica in that
+    /// directory is elected, and stays the leader. Faultline's fix: such a replica is not elected.
+    LeaderOnFailedDisk = "X48", "leader-on-failed-disk", Kafka {
+        ticket: "ReplicationControlManager.processBrokerHeartbeat, no ticket found", invariants: ["L-NO-OFFLINE"], fixed_in: "never", since: "3.7.0",
+    }
+    /// No ticket, ZooKeeper mode: a new controller announces offline partitions last. A coordinator that has just started
+    /// takes them for deleted, and ends transactions without their markers. Faultline's fix: it waits for the metadata.
+    MarkerSkippedAtStart = "X49", "marker-skipped-at-start", Kafka {
+        ticket: "TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue, no ticket found", invariants: ["T-NO-ORPHAN"], fixed_in: "never", since: "0.11.0.0",
     }
 }

@@ -1,9 +1,9 @@
 //! The table of each known bug's search conditions.
 
 use faultline_scenario::chaos::ChaosKind::{
-    ChangeVoters, CoordinatorCut, FailDisk, FillDisk, Gc, HostReset, IsolateClient, IsolateCoordinator, Kill,
-    KillClient, KillMirror, LateRequest, MtuHole, PairCut, PairDelay, Pause, PauseClient, Restart, RestartClient,
-    SeeSaw, Split, WanCut, ZooKeeperCut,
+    ChangeVoters, CoordinatorCut, DeleteController, FailDisk, FillDisk, Gc, HostReset, IsolateClient,
+    IsolateCoordinator, Kill, KillClient, KillMirror, LateRequest, MtuHole, PairCut, PairDelay, Pause, PauseClient,
+    Restart, RestartClient, SeeSaw, Split, WanCut, ZooKeeperCut,
 };
 use faultline_scenario::swarm::Profile::{Applications, Everything, Operations};
 use faultline_types::defect::Defect;
@@ -18,7 +18,8 @@ pub const UNREACHABLE: &[(Defect, &str)] = &[
     (Defect::ClientNeverGivesUp, "causes only a delay, which violates no invariant"),
     (Defect::ReadReplicaKept, "causes only a delay, which violates no invariant"),
     (Defect::ResetOnRetriableError, "causes only a delay, which violates no invariant"),
-    (Defect::ZeroOffsetNotCheckpointed, "needs a failover to another cluster, which is not generated"),
+    (Defect::ZeroOffsetNotCheckpointed, "needs a partition that stays empty until a commit, which is not generated"),
+    (Defect::LeaderOnFailedDisk, "needs a log directory that fails permanently, which is not generated"),
 ];
 
 /// Returns the conditions in which to search for a bug. Low rates only make the runs cheaper.
@@ -57,6 +58,9 @@ pub fn of(defect: Defect) -> Setup {
         | Defect::MarkersBeforeCommit
         | Defect::OffsetsExpireDuringRebalance
         | Defect::OffsetsExpireWhileActive
+        | Defect::DivergenceBelowLogStart
+        | Defect::RetryOutsideWindow
+        | Defect::MarkerSkippedAtStart
         | Defect::StableFetchTimesOut => Setup::generated(Applications),
         Defect::UnfenceNeedsLogEnd | Defect::ObserverAheadOfQuorum => {
             Setup::generated(Everything).with(&[("kafka.version", "3.9.1")])
@@ -75,6 +79,7 @@ pub fn of(defect: Defect) -> Setup {
             ("partitions", "4"),
             ("wan", "40ms"),
         ]),
+        Defect::ControllerVacancyMissed => Setup::narrowed(Everything, &[DeleteController]),
         Defect::InitialStateReplyLost => Setup::narrowed(Everything, &[ZooKeeperCut, HostReset]),
         Defect::RemovedCandidate => {
             Setup::narrowed(Everything, &[ChangeVoters, Gc, Restart]).with(&[("rate", "1"), ("lan", "50ms")])

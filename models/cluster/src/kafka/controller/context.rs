@@ -81,6 +81,8 @@ pub(super) struct ControllerContext {
     pub(super) offline_dirs: ChunkedMap<BrokerId, ChunkedSet<TopicPartition>>,
     /// Assignments of the partitions that are being reassigned.
     pub(super) reassignments: ChunkedMap<TopicPartition, Assignment>,
+    /// The former replicas whose removal from the ISR has succeeded in the current step of a reassignment.
+    pub(super) retired: Vec<BrokerId>,
     /// Ids other than [`TopicId::FIRST`].
     pub(super) topic_ids: ChunkedMap<Topic, TopicId>,
     /// Topics whose znodes have no id.

@@ -162,8 +162,12 @@ impl KafkaController {
 
     /// Returns whether the removal of a former replica from the ISR was stored. The last member never leaves.
     fn has_left_isr(&self, id: TopicPartition, broker: BrokerId) -> bool {
-        let is_last = |state: &LeaderAndIsr| state.isr.len() == 1 && self.defects.has(Defect::CancelDeletesInSync);
-        self.state(id).is_none_or(|state| !state.isr.contains(&broker) || is_last(state))
+        match self.state(id).filter(|state| state.isr.contains(&broker)) {
+            None => true,
+            Some(state) if state.isr.len() == 1 => self.defects.has(Defect::CancelDeletesInSync),
+            // A leader that writes the ISR itself may have added the broker since.
+            Some(_) => self.context.retired.contains(&broker),
+        }
     }
 
     /// `updateCurrentReassignment`: added replicas that the new assignment does not need are deleted at once, before

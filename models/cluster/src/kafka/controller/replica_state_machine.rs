@@ -102,6 +102,7 @@ impl KafkaController {
 
     /// Takes brokers that are no longer replicas of a partition out of its ISR.
     pub(super) fn remove_former_replicas(&mut self, partition: TopicPartition, former: &[BrokerId]) {
+        self.context.retired.clear();
         if self.context.leadership(partition).is_none() {
             return;
         }
@@ -173,6 +174,9 @@ impl KafkaController {
         for partition in &removal.removed {
             let Some(info) = self.context.partition(*partition) else { continue };
             let others: Vec<BrokerId> = info.replicas.iter().copied().filter(|id| *id != broker).collect();
+            if others.len() == info.replicas.len() {
+                self.context.retired.push(broker);
+            }
             self.replica_batch.add_leader_and_isr(&self.context, others, *partition, false);
             self.put_replica_state(*partition, broker, ReplicaState::Offline);
         }

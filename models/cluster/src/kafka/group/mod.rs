@@ -333,7 +333,7 @@ impl GroupCoordinator {
             }
             Some(Pending::StaticJoin(takeover)) => self.takeover_stored(host, takeover, error),
             Some(Pending::ConsumerGroup(state)) => {
-                self.consumer_group_stored(host, state, base_offset.filter(|_| error == ErrorCode::None));
+                self.consumer_group_stored(host, state, error, base_offset);
             }
             Some(Pending::Marker(partition, marker)) => {
                 if let Some(offset) = base_offset {

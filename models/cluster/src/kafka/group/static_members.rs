@@ -184,7 +184,7 @@ impl Member {
 
 impl GroupMetadata {
     /// Returns whether the subscribed topics have other partitions than were assigned.
-    fn is_assignment_outdated(&self, cache: &MetadataCache) -> bool {
+    pub(super) fn is_assignment_outdated(&self, cache: &MetadataCache) -> bool {
         let topics = self.members.values().flat_map(|member| member.subscription.topics.iter());
         let existing: ChunkedSet<TopicPartition> = topics.flat_map(|topic| cache.partitions_of(*topic)).collect();
         existing != self.members.values().flat_map(|member| member.assignment.iter().copied()).collect()

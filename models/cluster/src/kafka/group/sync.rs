@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::defect::Defect;
 use faultline_types::id::{Group, MemberId};
 use faultline_types::observation::{Observation, RemovalReason};
 
@@ -35,6 +36,17 @@ impl GroupCoordinator {
         group.check(&membership)?;
         let leads = group.leader == Some(id);
         let phase = group.phase;
+        // A returning leader reads its metadata after its JoinGroup, so partitions may have been added in between.
+        let is_returning_leader = leads && phase == Phase::Stable && !membership.instance.is_none();
+        if is_returning_leader
+            && !self.defects.has(Defect::StaticLeaderMissesPartitions)
+            && group.members.values().all(|member| member.subscription.encoded.is_none())
+            && group.is_assignment_outdated(host.cache)
+        {
+            self.maybe_prepare(host, name);
+            return Err(ErrorCode::RebalanceInProgress);
+        }
+
         let member = group.members.get_mut(&id).ok_or(ErrorCode::UnknownMemberId)?;
         match phase {
             Phase::Empty => Err(ErrorCode::UnknownMemberId),

@@ -13,6 +13,9 @@ use crate::kafka::protocol::{ErrorCode, Request};
 
 /// Pause before a retry. Kafka retries at once, which during an outage only adds load.
 const RETRY_PAUSE: Span = Span::from_ms(50);
+/// Time in which a new controller tells a started broker of all partitions, for the fix of
+/// [`Defect::MarkerSkippedAtStart`].
+const METADATA_WAIT: Span = Span::from_secs(30);
 
 /// A marker that a partition still lacks.
 #[derive(Clone, Debug, Hash)]
@@ -46,7 +49,9 @@ impl Transactions {
 
     fn route(&mut self, host: &mut Host<'_, '_>, unmarked: Unmarked) {
         // The coordinator takes a partition that its metadata lacks for deleted, and skips the marker.
-        if !host.cache.contains(unmarked.partition) {
+        let first = *self.first_marker.get_or_insert(host.ctx.now);
+        let may_appear = self.awaits_metadata && host.ctx.now < first + METADATA_WAIT;
+        if !host.cache.contains(unmarked.partition) && !may_appear {
             return self.marked(host, unmarked, ErrorCode::None);
         }
         let routed = match host.leader(unmarked.partition) {

@@ -146,6 +146,10 @@ pub(super) struct Transactions {
     appends: ChunkedMap<u64, Append>,
     gatherings: ChunkedMap<Origin, Gathering>,
     markers: Outbox<Unmarked>,
+    /// Whether markers wait for a ZooKeeper-mode controller's first metadata; see [`Defect::MarkerSkippedAtStart`].
+    awaits_metadata: bool,
+    /// The time of the first marker since the broker's start.
+    first_marker: Option<Instant>,
     /// Markers that wait for the retry timer.
     parked: Vec<Unmarked>,
     /// Ids whose Complete record waits for the retry timer.
@@ -174,6 +178,8 @@ impl Transactions {
             appends: ChunkedMap::new(),
             gatherings: ChunkedMap::new(),
             markers: Outbox::new(TxnChannel::Markers, spec),
+            awaits_metadata: rules.is_none() && !spec.defects.has(Defect::MarkerSkippedAtStart),
+            first_marker: None,
             parked: Vec::new(),
             incomplete: Vec::new(),
             is_retry_scheduled: false,

@@ -22,6 +22,8 @@ pub(super) struct Read {
     leaving: Vec<BrokerId>,
     /// Partitions whose current partition epoch was derived from a `ClearEligible` record.
     derived: Vec<TopicPartition>,
+    /// Replicas in failed log directories, until their broker registers again.
+    offline: Vec<(BrokerId, TopicPartition)>,
     /// The finalised `metadata.version`, once an operator has set one.
     pub(super) level: Option<MetadataVersion>,
     /// The registered brokers, fenced or not, with the highest level that each supports. `None` means the level that
@@ -60,6 +62,11 @@ impl StoreView {
     /// means the level that the cluster was formatted with.
     pub(crate) fn supported_versions(&self) -> impl Iterator<Item = (BrokerId, Option<MetadataVersion>)> {
         self.read.supported.iter().map(|(broker, version)| (*broker, *version))
+    }
+
+    /// Returns whether the KRaft controllers know a replica to be in a failed log directory.
+    pub(crate) fn is_in_failed_dir(&self, broker: BrokerId, partition: TopicPartition) -> bool {
+        self.read.offline.contains(&(broker, partition))
     }
 
     /// Forgets the metadata log of a quorum that has been removed.
@@ -110,6 +117,7 @@ impl StoreView {
             }
             Record::RegisterBroker { broker, broker_epoch, fenced, .. } => {
                 self.read.leaving.retain(|leaving| leaving != broker);
+                self.read.offline.retain(|(owner, _)| owner != broker);
                 self.read.supported.insert(*broker, None);
                 out.extend(self.read.level.map(|_| StoreEvent::MetadataVersion));
                 self.admit(at, *broker, *broker_epoch, !fenced, roster, out);
@@ -178,6 +186,7 @@ impl StoreView {
                 }
             }
             Record::RemoveTopic(topic) => {
+                self.read.offline.retain(|(_, partition)| partition.topic != *topic);
                 Arc::make_mut(&mut self.configs).replace(Resource::Topic(*topic), Properties::new());
                 self.take(at, StoreChange::TopicDeleted(*topic), roster, out);
             }
@@ -190,6 +199,9 @@ impl StoreView {
                 self.read.level = Some(*level);
                 out.push(StoreEvent::MetadataVersion);
             }
+            Record::OfflineReplicas { broker, partitions } => {
+                self.read.offline.extend(partitions.iter().map(|partition| (*broker, *partition)));
+            }
             Record::NoOp
             | Record::Topic(_)
             | Record::TopicId { .. }
@@ -198,8 +210,7 @@ impl StoreView {
             | Record::ZkBroker(_)
             | Record::RegisterController(_)
             | Record::BeginTransaction
-            | Record::AbortTransaction
-            | Record::OfflineReplicas { .. } => {}
+            | Record::AbortTransaction => {}
         }
     }
 

@@ -83,6 +83,7 @@ const MORE_OF_KRAFT: &[Defect] = &[
     Defect::ExpiryRetryEndsSession,
     Defect::OffsetsReadTooEarly,
     Defect::AssignmentOnWallClock,
+    Defect::LeaderOnFailedDisk,
 ];
 
 /// Returns whether a bug exists only in KRaft mode.
@@ -328,7 +329,7 @@ fn followers_and_mirrors_have_the_defects_of_their_release_in_this_mode_too() {
 
 #[test]
 fn a_release_lacks_only_the_bugs_of_zookeeper_mode_and_of_the_migration() {
-    let of_zookeeper_mode = ["C14", "C25", "C26", "C27", "O12", "X01", "X02", "X05", "X06", "X08", "X11", "X20"];
+    let of_zookeeper_mode = ["C14", "C25", "C26", "C27", "O12", "X01", "X02", "X05", "X06", "X08", "X11", "X20", "X49"];
     for name in ["3.6.0", "3.9.1", "4.4.0"] {
         let release = KraftRelease::parse(name).expect("listed");
         for defect in Defects::of_release(System::Kafka, release.0).iter() {

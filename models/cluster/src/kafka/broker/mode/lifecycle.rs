@@ -63,6 +63,8 @@ pub(super) struct Lifecycle {
     is_replaced: bool,
     /// Whether the broker's replicas are loaded.
     ready: bool,
+    /// Whether a heartbeat that has not failed names the replicas that were offline from the start.
+    has_reported_offline: bool,
     failures: u32,
     in_flight: bool,
     /// Set if a request became due while another was in flight; it is then sent without delay.
@@ -84,6 +86,7 @@ impl Lifecycle {
             broker_epoch: NO_EPOCH,
             is_replaced: false,
             ready: false,
+            has_reported_offline: false,
             failures: 0,
             in_flight: false,
             at_once: false,
@@ -165,12 +168,19 @@ impl Lifecycle {
         self.in_flight = true;
         let Self { me: broker, incarnation, clean_since, broker_epoch, .. } = *self;
         Some(if self.is_registered() && !self.is_replaced {
+            // A real registration leaves out the directories that have failed before it. The model's names none, so
+            // the broker reports those replicas before it asks to be unfenced.
+            let offline_replicas = offline_replicas();
+            let is_starting = matches!(self.state, State::Starting | State::Recovery);
+            let reports_first = is_starting && !offline_replicas.is_empty() && !self.has_reported_offline;
+            self.has_reported_offline |= reports_first;
+            self.at_once |= reports_first;
             Request::BrokerHeartbeat(BrokerHeartbeat {
                 broker,
                 broker_epoch,
                 metadata_offset,
-                offline_replicas: offline_replicas(),
-                want_fence: !self.ready,
+                offline_replicas,
+                want_fence: !self.ready || reports_first,
                 want_shut_down: matches!(self.state, State::Leaving { .. }),
             })
         } else {
@@ -187,6 +197,7 @@ impl Lifecycle {
         defects: Defects,
     ) -> Option<Milestone> {
         self.in_flight = false;
+        self.has_reported_offline &= matches!(response, Some(Response::BrokerHeartbeat(Ok(_))));
         self.is_replaced |= matches!(response, Some(Response::BrokerHeartbeat(Err(ErrorCode::StaleBrokerEpoch))))
             && matches!(self.state, State::Starting | State::Recovery)
             && !defects.has(Defect::LateRegistration);

@@ -192,7 +192,8 @@ impl Producer {
     fn next_turn(&mut self) -> u32 {
         let metadata = &self.client.network.metadata;
         loop {
-            let turn = self.next_partition;
+            // A client that has replaced a failed one may know fewer partitions.
+            let turn = self.next_partition % metadata.partition_count();
             self.next_partition = (turn + 1) % metadata.partition_count();
             // A listed partition is never missing, so the loop ends.
             if !metadata.is_missing(turn) || metadata.partitions_of(metadata.partition(turn).topic).next().is_none() {

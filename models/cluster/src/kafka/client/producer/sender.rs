@@ -16,7 +16,7 @@ use super::batch::ProducerBatch;
 use super::keys::with_keys;
 use super::transactions::InitProducerId;
 use crate::kafka::client::backoff::Backoff;
-use crate::kafka::client::errors::{is_definite_rejection, is_invalid_metadata};
+use crate::kafka::client::errors::{is_definite_rejection, is_invalid_metadata, is_retriable};
 use crate::kafka::client::network::Node;
 use crate::kafka::config::Acks;
 use crate::kafka::protocol::{ErrorCode, ProduceRequest, ProduceResult, Request, Response};
@@ -269,7 +269,22 @@ impl KafkaProducer {
                 // The broker has the batch but no longer knows its offset.
                 ErrorCode::DuplicateSequenceNumber => self.succeed(ctx, index, batch, None),
                 _ => {
-                    self.transactions.failed(index, self.leaves_gap(&batch, error));
+                    // A retriable error is final if it arrives just after the delivery timeout. Java then renumbers the
+                    // later batches, although the leader may have them.
+                    let leaves_gap = self.leaves_gap(&batch, error);
+                    if leaves_gap
+                        && is_retriable(error)
+                        && self.is_java()
+                        && !self.has_java_bug(Defect::DuplicateAfterEpochBump)
+                    {
+                        self.transactions.mark_unresolved(
+                            index,
+                            &mut self.accumulator.partitions[index as usize],
+                            &batch,
+                        );
+                    } else {
+                        self.transactions.failed(index, leaves_gap);
+                    }
                     self.fail(ctx, index, batch, error);
                 }
             }

@@ -35,7 +35,9 @@ const TIMER_RETRY: Span = Span::from_ms(500);
 pub(super) struct ConsumerGroup {
     /// The state as last written, which may not be committed yet.
     pub(super) state: Arc<ConsumerGroupState>,
-    /// Whether the last write failed, so that no response may depend on `state` before it is written again.
+    /// The committed state, followed by those whose writes are pending (`SnapshotRegistry`).
+    snapshots: Vec<Snapshot>,
+    /// Whether the last write failed within the log, so that no response may depend on `state` before it is rewritten.
     is_unwritten: bool,
     /// The time at which each member's session expires, or at which a former member's expiry is retried.
     pub(super) sessions: ChunkedMap<MemberId, Instant>,
@@ -48,12 +50,22 @@ pub(super) struct ConsumerGroup {
     topic_ids: TopicIds,
 }
 
+/// The parts of a group that its records hold. Timers are not among them.
+#[derive(Clone, Debug, Hash)]
+struct Snapshot {
+    state: Arc<ConsumerGroupState>,
+    assigned_at: Option<Instant>,
+    topic_ids: TopicIds,
+}
+
 impl ConsumerGroup {
     fn new(state: Arc<ConsumerGroupState>) -> Self {
         let settled = if state.state() == GroupState::Stable { state.epoch } else { 0 };
         let (sessions, revocations) = Default::default();
+        let first = Snapshot { state: Arc::clone(&state), assigned_at: None, topic_ids: TopicIds::default() };
         Self {
             state,
+            snapshots: vec![first],
             is_unwritten: false,
             sessions,
             revocations,
@@ -75,7 +87,25 @@ impl ConsumerGroup {
         let sessions = state.members.keys().map(|id| (*id, now + session_timeout(config))).collect();
         let revoking = state.members.iter().filter(|(_, member)| member.state == MemberState::UnrevokedPartitions);
         let revocations = revoking.map(|(id, member)| (*id, now + member.rebalance_timeout)).collect();
-        Self { sessions, revocations, assigned_at, topic_ids, ..Self::new(state) }
+        let mut group = Self { sessions, revocations, assigned_at, topic_ids, ..Self::new(state) };
+        group.snapshots = vec![group.snapshot()];
+        group
+    }
+
+    fn snapshot(&self) -> Snapshot {
+        Snapshot { state: Arc::clone(&self.state), assigned_at: self.assigned_at, topic_ids: self.topic_ids.clone() }
+    }
+
+    fn snapshot_index(&self, state: &Arc<ConsumerGroupState>) -> Option<usize> {
+        self.snapshots.iter().position(|snapshot| Arc::ptr_eq(&snapshot.state, state))
+    }
+
+    /// Undoes a write that the log has refused, and those after it (`revertLastWrittenOffset`).
+    fn revert(&mut self, refused: &Arc<ConsumerGroupState>) {
+        let Some(index @ 1..) = self.snapshot_index(refused) else { return };
+        self.snapshots.truncate(index);
+        Snapshot { state: self.state, assigned_at: self.assigned_at, topic_ids: self.topic_ids } =
+            self.snapshots[index - 1].clone();
     }
 
     /// Returns the earliest deadline of any member.
@@ -197,6 +227,7 @@ impl GroupCoordinator {
         let Some(group) = metadata.consumer.as_mut().filter(|it| it.state != state || it.is_unwritten) else { return };
         let before = std::mem::replace(&mut group.state, Arc::clone(&state));
         group.is_unwritten = false;
+        group.snapshots.push(group.snapshot());
         group.sessions.retain(|id, _| state.members.contains_key(id) || !before.members.contains_key(id));
         group.revocations.retain(|id, _| state.members.contains_key(id));
         if (before.epoch, before.state()) != (state.epoch, state.state()) {
@@ -206,20 +237,25 @@ impl GroupCoordinator {
         self.appends.append(host, &self.config, partition, [record].into(), Pending::ConsumerGroup(state));
     }
 
-    /// Completes the write of a group's state. `offset` is that of its record, or `None` if the write failed.
+    /// Completes the write of a group's state. `offset` is that of its record, or `None` if the log refused it.
     pub(super) fn consumer_group_stored(
         &mut self,
         host: &mut Host<'_, '_>,
         state: Arc<ConsumerGroupState>,
+        error: ErrorCode,
         offset: Option<u64>,
     ) {
         let name = state.group.clone();
         let leader_epoch = self.epoch_of(&state.group);
         let Some(group) = self.groups.get_mut(&name).and_then(|group| group.consumer.as_mut()) else { return };
-        let Some(offset) = offset else {
+        let Some(offset) = offset else { return group.revert(&state) };
+        if error != ErrorCode::None {
             group.is_unwritten = true;
             return;
-        };
+        }
+
+        let outdated = group.snapshot_index(&state).unwrap_or(0);
+        group.snapshots.drain(..outdated);
         observe_membership(
             host.ctx,
             &name,

@@ -413,3 +413,29 @@ fn the_uncommitted_states_of_a_deleted_group_are_not_reported_for_its_successor(
     });
     assert_eq!(epochs, [1, 1]);
 }
+
+#[test]
+fn a_member_whose_record_the_log_refuses_has_not_joined() {
+    let mut cluster = Cluster::of_release("4.4");
+    let state = |cluster: &Cluster| Arc::clone(&cluster.metadata().consumer.as_ref().expect("A has joined").state);
+    cluster.beat(0, A, 0, &[]);
+    let before = state(&cluster);
+
+    cluster.harness.disk_mut(0).failing = Some(faultline_types::process::DiskError::Io);
+    cluster.answer(0, full_heartbeat(B, 0, &[]));
+    assert_eq!(state(&cluster), before);
+}
+
+#[test]
+fn with_the_fix_a_static_leader_rebalances_if_a_partition_lacks_an_owner_at_its_sync() {
+    let error = |assigned: &[TopicPartition]| {
+        let mut cluster = Cluster::joined("3.9");
+        let membership = Membership { instance: Blob(1), ..sender(A) };
+        let sync = SyncGroup { membership, assignment: [(A, assigned.into())].into(), encoded: Default::default() };
+        cluster.answer(0, GroupRequest::Sync(sync.clone()));
+        cluster.run_secs(1);
+        cluster.answer(0, GroupRequest::Sync(sync)).expect("it is answered at once").error()
+    };
+    assert_eq!(error(&partitions()), None);
+    assert_eq!(error(&partitions()[1..]), Some(ErrorCode::RebalanceInProgress));
+}

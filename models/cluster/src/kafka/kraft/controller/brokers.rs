@@ -64,11 +64,6 @@ impl QuorumController {
         let Some(known) = known.filter(|known| known.broker_epoch == beat.broker_epoch) else {
             return answer(io.ctx, origin, Response::BrokerHeartbeat(Err(ErrorCode::StaleBrokerEpoch)));
         };
-        // Handle offline replicas before unfencing, so that a broker that starts with a failed directory is not elected
-        // leader for the replicas in that directory.
-        let offline = self.after_log_dir_failure(broker, &beat.offline_replicas);
-        let has_lost_directory = !offline.is_empty();
-        self.write(io, offline, None);
         let Some(active) = &self.active else { return };
         let broker_epoch = known.broker_epoch;
         // The broker only needs to have read up to its own registration (KAFKA-13959).
@@ -85,7 +80,7 @@ impl QuorumController {
                 Control::Fenced | Control::ShutDownNow => records = self.fencing(broker, broker_epoch),
                 Control::Unfenced => {
                     records.push(change(broker, broker_epoch, Some(false), false));
-                    records.extend(self.handle_broker_unfenced(broker));
+                    records.extend(self.handle_broker_unfenced(broker, &beat.offline_replicas));
                 }
                 Control::ShuttingDown => {
                     if !known.shutting_down {
@@ -95,6 +90,11 @@ impl QuorumController {
                 }
             }
         }
+
+        let offline = self.after_log_dir_failure(broker, &beat.offline_replicas);
+        let has_lost_directory = !offline.is_empty();
+        self.extend_batch(&mut records, offline);
+
         let is_fenced = matches!(next, Control::Fenced | Control::ShutDownNow);
         if let Some(active) = &mut self.active {
             // A change of the registration erases the offset (`replayRegistrationChange`), so the controlled shutdowns

@@ -95,7 +95,7 @@ impl QuorumController {
                     self.updates(|id, _| stale.contains(&(id, broker)), Some(broker), None, None)
                 };
             }
-            records.extend(self.elect_for_leaderless());
+            records.extend(self.updates(|_, partition| partition.state.leader.is_none(), None, None, None));
             self.active.as_mut()?.image = before;
         }
         self.write(&mut Io { ctx, raft }, records, None)

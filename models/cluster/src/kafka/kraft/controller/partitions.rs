@@ -1,5 +1,7 @@
 //! Leaders and ISRs (`ReplicationControlManager`).
 
+use std::sync::Arc;
+
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
@@ -81,9 +83,29 @@ impl QuorumController {
         self.updates(|_, partition| partition.state.isr.contains(&broker), Some(broker), None, None)
     }
 
-    /// `handleBrokerUnfenced`: lets a returning broker lead leaderless partitions.
-    pub(super) fn handle_broker_unfenced(&self, broker: BrokerId) -> Vec<Record> {
-        self.updates(|_, partition| partition.state.leader.is_none(), None, Some(broker), None)
+    /// `handleBrokerUnfenced`: lets a returning broker lead leaderless partitions. Kafka does not yet know the replicas
+    /// that the same heartbeat reports as `offline`.
+    pub(super) fn handle_broker_unfenced(&self, broker: BrokerId, offline: &[TopicPartition]) -> Vec<Record> {
+        let is_usable = |id| self.defects.has(Defect::LeaderOnFailedDisk) || !offline.contains(&id);
+        self.updates(|id, partition| partition.state.leader.is_none() && is_usable(id), None, Some(broker), None)
+    }
+
+    /// Adds records to a batch. Kafka derives all of them from the state before the batch, so a second change of a
+    /// partition raises its epochs again (`PartitionRegistration.merge`).
+    pub(super) fn extend_batch(&self, batch: &mut Vec<Record>, more: Vec<Record>) {
+        for mut record in more {
+            if let Record::PartitionChange { partition, state, .. } | Record::Reassignment { partition, state, .. } =
+                &mut record
+                && let Some((_, latest)) =
+                    batch.iter().filter_map(Record::partition_state).rfind(|it| it.0 == *partition)
+                && let Some(before) = self.image().partition(*partition)
+            {
+                let state = Arc::make_mut(state);
+                state.leader_epoch += latest.leader_epoch - before.state.leader_epoch;
+                state.partition_epoch = latest.partition_epoch + 1;
+            }
+            batch.push(record);
+        }
     }
 
     /// `maybeElectUncleanLeaders`.

@@ -2,8 +2,6 @@
 //!
 //! Every controller builds that index from the log, so a failover does not help. Only a start from a later snapshot does.
 
-use std::sync::Arc;
-
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::kafka::dynamic_config::{MIN_ISR, Resource};
@@ -68,8 +66,7 @@ impl QuorumController {
         self.renounce(io);
     }
 
-    /// Adds the `update` of each partition that is listed for a broker once too often. Kafka derives all records from the
-    /// same state, so a repeated one only raises the epochs again.
+    /// Adds the `update` of each partition that is listed for a broker once too often.
     pub(super) fn update_stale(
         &self,
         broker: BrokerId,
@@ -77,21 +74,7 @@ impl QuorumController {
         update: impl Fn(TopicPartition) -> Vec<Record>,
     ) {
         for id in self.stale_elrs().iter().filter(|(listed, _)| *listed == broker).filter_map(|(_, id)| *id) {
-            let Some(before) = self.image().partition(id) else { continue };
-            let is_of_partition = |record: &&Record| match record {
-                Record::PartitionChange { partition, .. } | Record::Reassignment { partition, .. } => *partition == id,
-                _ => false,
-            };
-            let repeats = records.iter().filter(is_of_partition).count() as i32;
-
-            for mut record in update(id) {
-                if let Record::PartitionChange { state, .. } | Record::Reassignment { state, .. } = &mut record {
-                    let state = Arc::make_mut(state);
-                    state.leader_epoch += repeats * (state.leader_epoch - before.state.leader_epoch);
-                    state.partition_epoch += repeats;
-                }
-                records.push(record);
-            }
+            self.extend_batch(records, update(id));
         }
     }
 }

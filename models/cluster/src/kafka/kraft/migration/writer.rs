@@ -3,7 +3,7 @@
 
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::defect::{Defect, Defects};
-use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::dynamic_config::{Properties, Resource};
 use faultline_types::kafka::migration::{
     DriverError, MIGRATION_PATH, ProducerIdBlockZnode, StoredMetadata, StoredTopic,
@@ -137,6 +137,10 @@ impl Writer<'_> {
             create(znode::topic_path(topic), self.topic_data(topic)),
             create(znode::config_path(Resource::Topic(topic)), config),
         ];
+        // A real broker reads the properties when it creates a log. The model's would keep those of a deleted topic.
+        if self.image.topic_id(topic) != TopicId::FIRST {
+            ops.push(crate::kafka::broker::mode::config_notification());
+        }
         ops.extend(self.create_partitions(self.image.partitions_of(Some(topic)).into_iter()).ops);
         Write::tolerating(ops, ZkError::NodeExists)
     }

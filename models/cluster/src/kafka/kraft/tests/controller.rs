@@ -255,3 +255,17 @@ fn an_unregistered_broker_stays_eligible_until_min_isr_changes() {
     set_on_topic(&mut cluster, MIN_ISR, "3");
     assert_eq!((eligible(&cluster), state(&cluster).partition_epoch), (vec![], epoch + 1));
 }
+
+#[test]
+fn a_shutdown_that_also_reports_a_failed_directory_changes_the_partition_twice() {
+    let mut cluster = cluster("4.4.0");
+    let before = state(&cluster);
+    let leader = before.leader.expect("all brokers run");
+    let mut beat = cluster.beating.remove(&leader.0).expect("it has joined");
+    (beat.want_shut_down, beat.offline_replicas) = (true, vec![FIRST]);
+    cluster.ask(Request::BrokerHeartbeat(beat));
+
+    let after = state(&cluster);
+    assert!(!after.isr.contains(&leader));
+    assert_eq!((after.leader_epoch, after.partition_epoch), (before.leader_epoch + 2, before.partition_epoch + 2));
+}
