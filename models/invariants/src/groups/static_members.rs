@@ -70,6 +70,8 @@ impl StaticMembers {
                     });
                 }
             }
+            // After a pause, a session can expire at the very instant of a return.
+            Observation::MemberRemoved { group, .. } => self.known(group, views).returned_at = None,
             // State loaded from the log may be older than the earlier in-memory state.
             Observation::CoordinatorLoaded { partition, .. } => {
                 self.groups.retain(|(process, _), it| *process != views.process || it.partition != Some(*partition));

@@ -16,7 +16,9 @@ pub(crate) fn unmet(no_stray: &NoStray, views: Views<'_>, unmet: &mut Conditions
             if views.roster.is_lost(process) || no_stray.may_have_missed(partition, older, views) {
                 continue;
             }
-            unmet.add(term.since, Subject::Server(process), || {
+            // In ZooKeeper mode a leader steps down only for a live successor (`ReplicaManager.makeFollowers`), so this
+            // is waived for a partition that can have none.
+            unmet.add(term.since, Subject::Log(partition, process), || {
                 let name = views.roster.name(partition);
                 format!(
                     "broker {id} is deposed but still acts as leader of {name}: {}",

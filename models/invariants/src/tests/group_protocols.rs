@@ -166,6 +166,24 @@ pub(super) const CASES: &[(Invariant, Rebalancing, Script, Script)] = &[
         Invariant::StaticQuiet,
         Rebalancing::Eager,
         |h| {
+            h.at_once(|h| {
+                take_over(h);
+                state(h, GroupState::PreparingRebalance, 1, 1);
+            });
+        },
+        |h| {
+            h.at_once(|h| {
+                take_over(h);
+                let reason = RemovalReason::Left;
+                h.broker(1, Observation::MemberRemoved { group: group(), member: B, reason, clock: h.now() });
+                state(h, GroupState::PreparingRebalance, 1, 0);
+            });
+        },
+    ),
+    (
+        Invariant::StaticQuiet,
+        Rebalancing::Eager,
+        |h| {
             take_over(h);
             assigned(h, 7, B, 1, &[]);
         },

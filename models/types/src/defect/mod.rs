@@ -288,6 +288,7 @@ fn a_release_has_the_defects_of_its_time() {
             "forgotten-isr-expansion",
             "single-voter-commits-early",
             "quorum-on-wall-clock",
+            "marker-skipped-at-start",
         ]
     );
     for (defect, with, without) in [

@@ -39,7 +39,8 @@ pub(super) struct ConsumerGroup {
     snapshots: Vec<Snapshot>,
     /// Whether the last write failed within the log, so that no response may depend on `state` before it is rewritten.
     is_unwritten: bool,
-    /// The time at which each member's session expires, or at which a former member's expiry is retried.
+    /// The time at which each member's session expires, or at which a former member's expiry is retried. A static
+    /// member keeps its timer when it is replaced.
     pub(super) sessions: ChunkedMap<MemberId, Instant>,
     /// The time by which a member must have revoked its partitions.
     revocations: ChunkedMap<MemberId, Instant>,
@@ -203,6 +204,7 @@ impl GroupCoordinator {
         let Some(group) = self.groups.get_mut(name).and_then(|group| group.consumer.as_mut()) else { return };
         let mut state = ConsumerGroupState::clone(&group.state);
         if state.members.remove(&id).is_some() {
+            group.sessions.remove(&id);
             group.topic_ids.on_revoked(id);
             host.ctx.observe(Observation::MemberRemoved {
                 group: name.clone(),
@@ -228,7 +230,6 @@ impl GroupCoordinator {
         let before = std::mem::replace(&mut group.state, Arc::clone(&state));
         group.is_unwritten = false;
         group.snapshots.push(group.snapshot());
-        group.sessions.retain(|id, _| state.members.contains_key(id) || !before.members.contains_key(id));
         group.revocations.retain(|id, _| state.members.contains_key(id));
         if (before.epoch, before.state()) != (state.epoch, state.state()) {
             observe_state(host.ctx, &self.config, &state.group, metadata);
