@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::common::{parse_lines, sim_line, test_dir, text};
+use crate::common::{assert_exit, assert_refused, parse_lines, sim_line, test_dir, text};
 
 fn hunt(arguments: &str) -> Vec<Value> {
     let line = format!("defects hunt {arguments} --at-least 1 --shrink 0s --format json");
@@ -35,4 +35,12 @@ fn a_pool_attributes_each_failure_to_one_of_its_bugs() {
     assert_eq!(unreachable["seeds"], json!([]));
     assert_eq!((&summary["schedules"], &summary["finds"]), (&json!(16), &common["clusters"]));
     assert!(summary["finds_per_cpu_second"].as_f64().unwrap() > 0.0);
+}
+
+#[test]
+fn the_migration_profile_needs_a_cluster_that_migrates() {
+    let dir = test_dir();
+    let search = |bug| sim_line(dir.path(), &format!("defects hunt {bug} --profile migration --within 1 --shrink 0s"));
+    assert_exit(&search("producer-ids-repeated"), 0);
+    assert_refused(&search("no-min-isr"), "does not migrate");
 }

@@ -42,8 +42,8 @@ pub struct HuntArgs {
     /// Number of independent searches (campaigns) per bug and strategy, each with its own seeds.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=1_000))]
     pub campaigns: u64,
-    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap`, `everything`, `operations` or `applications`.
-    /// Default: those that the bug needs.
+    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap`, `everything`, `operations`, `applications` or
+    /// `migration`. Default: those that the bug needs.
     #[arg(long, value_name = "WORD")]
     pub profile: Option<String>,
     /// Time limit for shrinking the first failure of each bug; `0s` disables shrinking.

@@ -51,6 +51,7 @@ pub(super) fn hunt(
     let scenario = args.set.apply(pooled(pool, args.scenario.as_deref(), &args.changes, invocation)?, invocation)?;
     crate::guests::refuse(&scenario, "defects hunt", "it generates clusters and clients; use `fuzz --defect`")?;
     plan::check_memory(&scenario, to - from, search.jobs)?;
+    search.check_profile(&scenario)?;
     let spec = Spec {
         build: faultline_report::build_identity(),
         name: scenario.name.clone(),

@@ -15,7 +15,7 @@ use faultline_campaigns::fuzz::spec::Strategy;
 use faultline_record::record::Record;
 use faultline_record::shrink::Budget;
 use faultline_scenario::Scenario;
-use faultline_scenario::swarm::{Configuration, Profile};
+use faultline_scenario::swarm::{Configuration, MIGRATION_PROFILE, Profile};
 use faultline_types::defect::Defect;
 
 use super::HuntArgs;
@@ -50,7 +50,9 @@ pub(super) struct BugSearch<'a> {
 
 impl<'a> BugSearch<'a> {
     pub(super) fn new(args: &'a HuntArgs) -> Result<Self, Failure> {
-        let profile = args.profile.as_deref().map(Profile::parse).transpose();
+        // The operations of a cluster that migrates are the migration's.
+        let parse = |word| if word == MIGRATION_PROFILE { Ok(Profile::Operations) } else { Profile::parse(word) };
+        let profile = args.profile.as_deref().map(parse).transpose();
         let profile = profile.map_err(|error| Failure::Input(format!("--profile: {error}")))?;
         let span = length(&args.shrink).ok_or_else(|| {
             Failure::Input(format!("--shrink {}: expected a number with a unit, such as 30s, or 0s", args.shrink))
@@ -80,6 +82,15 @@ impl<'a> BugSearch<'a> {
         Setup { profile: self.profile.unwrap_or(setup.profile), ..setup }
     }
 
+    /// Refuses `--profile migration` for a cluster that would get ordinary operations instead.
+    pub(super) fn check_profile(&self, scenario: &Scenario) -> Result<(), Failure> {
+        if self.args.profile.as_deref() != Some(MIGRATION_PROFILE) || scenario.cluster.kafka.migrates() {
+            return Ok(());
+        }
+        let advice = "name a bug of the migration, or pass `--scenario zookeeper-to-kraft`";
+        Err(Failure::Input(format!("--profile migration: {} does not migrate; {advice}", scenario.name)))
+    }
+
     /// Runs one campaign.
     pub(super) fn hunt(
         &self,
@@ -98,6 +109,7 @@ impl<'a> BugSearch<'a> {
             invocation,
         )?;
         crate::guests::refuse(&scenario, "defects hunt", "it generates clusters and clients; use `fuzz --defect`")?;
+        self.check_profile(&scenario)?;
         plan::check_memory(&scenario, self.args.within, self.jobs)?;
 
         let spec = setup.spec(defect, scenario, fuzz::generated(*steady, changes), strategy, campaign);
