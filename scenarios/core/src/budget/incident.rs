@@ -10,9 +10,11 @@ use super::exposure::{IsrRisks, may_lose_last_copy};
 use super::steps::has_steps;
 use super::victims::Servers;
 use crate::Scenario;
+use crate::chaos::connections;
 use crate::fault::{Fault, HostSelector, Place, Ports, Route, Unsynced};
 use crate::schedule::Planned;
 use crate::swarm::{Configuration, Profile};
+use crate::units::Share;
 
 /// Longest pause before an incident, in milliseconds. It exceeds a heartbeat interval.
 const MAX_PAUSE_MS: u64 = 3_000;
@@ -67,12 +69,15 @@ pub(super) struct Generator<'a> {
     servers: Servers<'a>,
     accepted: IsrRisks,
     random: Random,
+    /// The stream of [`Self::single_connections`].
+    flow_random: Random,
 }
 
 impl<'a> Generator<'a> {
     pub(super) fn new(configuration: &'a Scenario, accepted: IsrRisks, seed: u64) -> Self {
         let random = Random::new(seed, Purpose::Schedule, named("incidents"));
-        Self { configuration, servers: Servers::of(configuration), accepted, random }
+        let flow_random = Random::new(seed, Purpose::Schedule, named("single connections"));
+        Self { configuration, servers: Servers::of(configuration), accepted, random, flow_random }
     }
 
     /// Generates the next incident. Only the last may be permanent.
@@ -86,6 +91,7 @@ impl<'a> Generator<'a> {
                 Some(exposed) => self.lost_last_copy(&exposed, is_last),
                 None => self.of_profile(&victims),
             },
+            5 if has_all_kinds => [self.single_connections(&victims), self.of_profile(&victims)].concat(),
             _ => self.of_profile(&victims),
         };
         if faults.is_empty() {
@@ -93,6 +99,19 @@ impl<'a> Generator<'a> {
             faults.push(Planned::new(Span::ZERO, self.span(1_000, 60_000), isolation));
         }
         Incident { pause: self.span(200, MAX_PAUSE_MS), faults }
+    }
+
+    /// Delays or stalls some of a victim's connections. As two kinds among sixty, a campaign of a hundred seeds would
+    /// hardly have them.
+    fn single_connections(&mut self, victims: &[Place]) -> Vec<Planned> {
+        let random = &mut self.flow_random;
+        let (route, flows) = (Route::mutual(vec![*random.pick(victims)], Vec::new()), connections::flows(random));
+        let fault = if random.chance(1, 2) {
+            Fault::FlowDelay { route, flows, delay: Span::from_ms(random.log_uniform(50, 3_000)) }
+        } else {
+            Fault::FlowLoss { route, flows, packets: Share::ALL }
+        };
+        vec![Planned::new(Span::ZERO, Span::from_ms(random.log_uniform(2_000, 30_000)), fault)]
     }
 
     fn span(&mut self, low_ms: u64, high_ms: u64) -> Span {

@@ -13,7 +13,7 @@ use crate::units::Share;
 /// Percentage of connections that a fault hits. Two hosts have only a few, and some must stay intact.
 const FLOWS: (u64, u64) = (20, 60);
 
-pub(super) fn flows(random: &mut Random) -> Share {
+pub(crate) fn flows(random: &mut Random) -> Share {
     Share::from_ppm(random.within(FLOWS.0, FLOWS.1) as u32 * 10_000)
 }
 

@@ -9,7 +9,7 @@
 
 mod applications;
 mod compound;
-mod connections;
+pub(crate) mod connections;
 mod generate;
 mod impairments;
 mod kind;
