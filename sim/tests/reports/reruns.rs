@@ -161,3 +161,12 @@ cluster: {kafka: {defects: [epoch-not-stored-on-election, hw-truncation]}}
     let printed = assert_exit(&sim_line(dir.path(), "run case.yaml --seed 0 -qv"), 1);
     line_with(&printed, &["Known bug hw-truncation (", "with hw-truncation and epoch-not-stored-on-election fixed"]);
 }
+
+#[test]
+fn the_loss_of_an_only_controller_gets_the_advice_to_run_three() {
+    let dir = test_dir();
+    let fault = "{at: 1s, for: forever, fault: kill, process: controller101}";
+    write(dir.path(), "one.yaml", format!("base: leader-on-failed-disk\nschedule: {{faults: [{fault}]}}\n"));
+    let printed = assert_exit(&sim_line(dir.path(), "run one.yaml --seed 0"), 0);
+    assert_contains(&printed, &["Fix        (not simulated) Run three controllers"]);
+}

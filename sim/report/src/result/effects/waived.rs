@@ -8,7 +8,6 @@ use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
 
-use crate::result::causes::as_advice;
 use crate::result::{Finding, Kind};
 
 /// Returns the allowed damage that no count of records shows.
@@ -75,7 +74,7 @@ pub(super) fn not_recovered(scenario: &Scenario, finished: &Finished) -> Vec<Cau
             None => (own.zookeeper.servers.len(), "ZooKeeper servers"),
         };
         if count < 3 && reasons(report).any(|reason| reason == Permit::NoSurvivingQuorum.reason()) {
-            return Some(cause.with_fix(as_advice(&format!("Run three {voters}, each on a host of its own."))));
+            return Some(cause.with_fix(format!("Run three {voters}, each on a host of its own.")));
         }
         Some(cause)
     };
