@@ -11,7 +11,7 @@ use super::steps::has_steps;
 use super::victims::Servers;
 use crate::Scenario;
 use crate::chaos::connections;
-use crate::fault::{Fault, HostSelector, Place, Ports, Route, Unsynced};
+use crate::fault::{DnsAnswer, Fault, HostSelector, Place, Ports, Route, Unsynced};
 use crate::schedule::Planned;
 use crate::swarm::{Configuration, Profile};
 use crate::units::Share;
@@ -22,6 +22,9 @@ const MAX_PAUSE_MS: u64 = 3_000;
 const AFTERMATH: Span = Span::from_secs(20);
 /// Further attempts to pick a broker's host, where half of the hosts may have only a voter.
 const MAX_REDRAWS: usize = 3;
+/// One in this many wrong addresses stays that of another host. Those mostly hit `misrouted-connection`, which every
+/// release has, and the reruns that attribute a failure to it cost as much as sixty schedules.
+const MISROUTING_ODDS: u64 = 4;
 
 /// Faults of the same hosts and sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -205,7 +208,15 @@ impl<'a> Generator<'a> {
             let latest = faults.iter().map(|earlier| earlier.end() + AFTERMATH).max().unwrap_or(Span::ZERO);
             let at = (planned.at - skipped).min(latest);
             skipped = planned.at - at;
-            let fault = if faults.is_empty() || may_lose_data { planned.fault } else { keeping_data(planned.fault) };
+
+            let mut fault =
+                if faults.is_empty() || may_lose_data { planned.fault } else { keeping_data(planned.fault) };
+            if let Fault::Dns { answer: answer @ DnsAnswer::Host(_), .. } = &mut fault
+                && !random.chance(1, MISROUTING_ODDS)
+            {
+                *answer = DnsAnswer::Stale;
+            }
+
             let hit = if random.chance(1, 2) { victims } else { std::slice::from_ref(random.pick(victims)) };
             for victim in hit {
                 let victim = if random.chance(1, 3) { servers.narrow(*victim, random) } else { *victim };
@@ -223,5 +234,34 @@ fn keeping_data(fault: Fault) -> Fault {
         Fault::HostCrash { host, .. } => Fault::HostCrash { host, unsynced: Unsynced::Keep },
         Fault::LoseDisk { process } => Fault::Kill { process },
         other => other,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::swarm::{SEEDS_PER_WORLD, Swarm};
+
+    #[test]
+    fn faults_of_single_connections_are_common_and_misrouted_connections_are_rare() {
+        let (base, profile) = (Scenario::library("three-zones").unwrap(), Profile::Everything);
+        let swarm = Swarm { base, profile, configuration: Configuration::Kept };
+        let budget = FaultBudget { hosts: 1, ..FaultBudget::default() };
+
+        let mut all = Vec::new();
+        for number in 0..512 {
+            let configuration = swarm.world(number);
+            for seed in number * SEEDS_PER_WORLD..(number + 1) * SEEDS_PER_WORLD {
+                all.extend(incidents(&configuration, profile, budget, IsrRisks::default(), seed));
+            }
+        }
+
+        let count = |is_wanted: fn(&Fault) -> bool| {
+            all.iter().filter(|incident| incident.faults.iter().any(|planned| is_wanted(&planned.fault))).count()
+        };
+        let single = count(|fault| matches!(fault, Fault::FlowDelay { .. } | Fault::FlowLoss { .. }));
+        let misrouted = count(|fault| matches!(fault, Fault::Dns { answer: DnsAnswer::Host(_), .. }));
+        assert!(single > all.len() / 12, "{single} of {}", all.len());
+        assert!((1..all.len() / 100).contains(&misrouted), "{misrouted} of {}", all.len());
     }
 }
