@@ -48,6 +48,7 @@ fn a_fix_changes_the_override_of_the_topic_and_states_its_price() {
     let report = run(OVERRIDE, "");
     let overrides = ["topic.stock.unclean.leader.election.enable=false", "topic.stock.min.insync.replicas=2"];
     assert_eq!(report.all("fix", "set"), overrides.map(|it| json!([it])));
+    assert_contains(&report.all("fix", "risks")[1].to_string(), &["with 2 replicas", "add a third first"]);
     for cause in report.causes("lost_records", "text") {
         assert_contains(&cause, &["an override of topic stock"]);
     }

@@ -116,7 +116,15 @@ impl ScoredCase {
 /// Describes a failure with its id. That of a missed gate or a named check has the name already.
 pub fn describe(failure: &Failure) -> String {
     let is_named = released::names_its_check(&failure.law, &failure.what);
-    if is_named || is_gate(&failure.law) { failure.what.clone() } else { format!("{}: {}", failure.law, failure.what) }
+    if is_named || is_gate(&failure.law) {
+        return failure.what.clone();
+    }
+
+    // The message of `at_end.controllers` starts with `at_end: controllers`.
+    match failure.what.strip_prefix(&format!("{} ", failure.law.replacen('.', ": ", 1))) {
+        Some(bound) if failure.law.contains('.') => format!("{}: expected {bound}", failure.law),
+        _ => format!("{}: {}", failure.law, failure.what),
+    }
 }
 
 impl From<CaseResult> for ScoredCase {

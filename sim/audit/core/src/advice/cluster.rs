@@ -10,6 +10,7 @@ use faultline_scenario::census::Census;
 use faultline_scenario::fault::{Fault, HostSelector};
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::id::{FaultId, HostId, Topic};
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::time::Span;
 
 use super::setting::{Change, Property, Setting, Settings};
@@ -46,7 +47,8 @@ pub(super) fn changes(cause: CauseId, settings: &Settings<'_>, max_outage: Span)
         for part in remedy {
             match as_settings(&part, settings) {
                 Some(own) => {
-                    change.settings.extend(own.into_iter().map(|setting| setting.with_risk(part.trade_off(cluster))));
+                    let risk = risk(&part, cause, cluster);
+                    change.settings.extend(own.into_iter().map(|setting| setting.with_risk(risk.clone())));
                 }
                 None => change.layout.push(part),
             }
@@ -58,6 +60,20 @@ pub(super) fn changes(cause: CauseId, settings: &Settings<'_>, max_outage: Span)
         }
     }
     alternatives
+}
+
+/// Returns the price of a change that a rerun of one schedule may not show.
+fn risk(change: &change::Change, cause: CauseId, cluster: &Scenario) -> Option<String> {
+    use change::Change::{Setting, TopicSetting};
+
+    let raises_min_isr = cause == CauseId::SingleInSyncReplica
+        && matches!(change, Setting { key: MIN_ISR, .. } | TopicSetting { key: MIN_ISR, .. });
+    if raises_min_isr && Census::of(cluster).topics.iter().any(|topic| topic.replication_factor == 2) {
+        let risk =
+            "availability: with 2 replicas, every broker restart then stops acks=all writes, so add a third first";
+        return Some(risk.to_owned());
+    }
+    change.trade_off(cluster)
 }
 
 /// Returns the scenario with changes that no setting expresses. `None` if the result is invalid.
