@@ -311,6 +311,13 @@ fn a_late_full_request_does_harm_only_with_its_known_bug() {
 }
 
 #[test]
+fn a_rollback_that_undoes_the_creation_of_a_topic_is_named_as_the_cause() {
+    let printed =
+        run(include_str!("../data/runs/rollback-after-create.yaml"), "--seed 500250 --start-up-seed 62531", 1);
+    assert_contains(&printed, &["deleted but still assigned", "rolled back while ZooKeeper was behind"]);
+}
+
+#[test]
 fn the_batch_of_the_copy_may_already_change_a_partition() {
     let batch = &after_the_copy("base: copy-misses-restart\ncluster: {kafka: {defects: []}}", "--seed 0")[0];
     let rest = &batch["records"].as_array().unwrap()[position_of_copy(batch).unwrap()..];

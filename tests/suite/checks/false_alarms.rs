@@ -347,3 +347,18 @@ fn a_diverged_producer_state_loses_a_write_only_with_its_known_bug() {
     let failures = failures(&watch_seeds(&parse(&with_bug), Seeds { start_up: 100, faults: 806 }, |_| {}));
     assert!(failures.iter().any(|failure| failure.contains("J-ACK-STABLE")), "{failures:?}");
 }
+
+#[test]
+fn a_fixed_coordinator_serves_stable_offsets_despite_long_fetch_waits() {
+    let _ = passing(include_str!("../../data/false-alarms/long-fetch-wait.yaml"), 62_555, 500_445);
+}
+
+#[test]
+fn a_late_list_of_live_brokers_does_harm_only_with_its_known_bug() {
+    let fixed = include_str!("../../data/false-alarms/late-broker-list.yaml");
+    let _ = passing(fixed, 62_948, 503_591);
+
+    let with_bug = fixed.replace("  kafka:\n", "  kafka:\n    defects: [late-update-metadata]\n");
+    let failures = failures(&watch_seeds(&parse(&with_bug), Seeds { start_up: 62_948, faults: 503_591 }, |_| {}));
+    assert!(failures.iter().any(|failure| failure.contains("L-ISR-FULL")), "{failures:?}");
+}

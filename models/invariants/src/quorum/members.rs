@@ -76,16 +76,41 @@ impl Members {
         self.replaced.insert(node);
     }
 
-    /// Returns whether a majority is permanently impossible. That is also the case while the removal of one of two
-    /// voters is pending: the removed voter cannot be elected, and the remaining voter's log is shorter.
+    /// Returns whether a majority is permanently impossible. That is also the case if it needs a voter whose removal
+    /// is pending: that voter cannot be elected, and it does not vote for the others, whose logs are shorter.
     pub(super) fn is_lost(&self) -> bool {
-        let has_too_few = |voters: &Voters| {
-            let left = voters.iter().filter(|voter| !self.replaced.contains(&voter.node)).count();
-            left <= voters.len() / 2
-        };
-        let removes_one_of_two = self.undecided.iter().any(|(change, end)| {
-            *end != VoterChangeEnd::NoLeader && self.after(*change).is_some_and(|voters| voters.len() == 1)
+        let Some(committed) = &self.voters else { return false };
+        let with_disks = |voters: &Voters| voters.iter().filter(|voter| !self.replaced.contains(&voter.node)).count();
+        let has_too_few = |voters: &Voters| with_disks(voters) <= voters.len() / 2;
+
+        let needs_removed_voter = self.undecided.iter().any(|(change, end)| {
+            *end != VoterChangeEnd::NoLeader
+                && self.after(*change).is_some_and(|rest| with_disks(&rest) <= committed.len() / 2)
         });
-        removes_one_of_two || self.voters.iter().any(has_too_few) || self.pending().any(|voters| has_too_few(&voters))
+        needs_removed_voter || has_too_few(committed) || self.pending().any(|voters| has_too_few(&voters))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_types::kafka::kraft::voters::{Directory, Replica};
+
+    use super::*;
+
+    #[test]
+    fn a_voter_whose_removal_is_pending_does_not_count_towards_the_old_majority() {
+        let cases = [(2, 0, true), (3, 0, false), (3, 1, true), (4, 0, false), (4, 1, true), (5, 1, false)];
+        for (voters, lost_disks, is_lost) in cases {
+            let mut members = Members::default();
+            members.on_voters(&Voters::new((1..=voters).map(BrokerId), Directory::FIRST));
+            for node in 1..=lost_disks {
+                members.on_disk_lost(BrokerId(node));
+            }
+            assert!(!members.is_lost());
+
+            let leader = Replica { node: BrokerId(voters), directory: Directory::FIRST };
+            members.on_change(VoterChange::Remove(leader), VoterChangeEnd::LeaderGone);
+            assert_eq!(members.is_lost(), is_lost, "{voters} voters, {lost_disks} lost disks");
+        }
     }
 }

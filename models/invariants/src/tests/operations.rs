@@ -261,6 +261,19 @@ fn a_broker_that_misses_its_removal_may_keep_the_log() {
 }
 
 #[test]
+fn a_deposed_leader_need_not_step_down_if_its_only_successor_is_removed() {
+    for (isr, is_waived) in [(&[2][..], true), (&[2, 3], false)] {
+        let mut h = healed(checker_config());
+        h.begin(2, 1);
+        h.state(Some(2), 1, isr);
+        h.broker(2, Observation::BrokerRemoved);
+
+        let unmet = crate::unwaived(&h.checker, h.now());
+        assert_eq!(unmet.iter().all(|it| it.law != Invariant::OneActingLeader), is_waived, "{isr:?}");
+    }
+}
+
+#[test]
 fn a_reassignment_to_a_removed_broker_need_not_complete() {
     let mut h = healed(checker_config());
     assign(&mut h, ALL, &[1, 3]);

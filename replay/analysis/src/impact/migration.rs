@@ -143,6 +143,12 @@ impl Migration {
             TxnBody::Create { path, data, .. } => (path, data, 0),
             TxnBody::SetData { path, data, version } => (path, data, *version),
             TxnBody::Multi(bodies) => return bodies.iter().for_each(|body| self.on_transaction(body, now)),
+            TxnBody::Delete { path } => {
+                if let Some(id) = znode::parse_partition_state_path(path) {
+                    self.zookeeper.remove(&id);
+                }
+                return;
+            }
             _ => return,
         };
         if &**path == MIGRATION_PATH {
@@ -174,6 +180,11 @@ impl Migration {
     /// Returns whether ZooKeeper lacks a partition's last ISR. After a rollback, its leader has no reason to write it again.
     pub(super) fn lacks_isr_change(&self, partition: TopicPartition) -> bool {
         self.unwritten.contains_key(&partition)
+    }
+
+    /// Returns whether a rollback has undone the creation of a partition, which brokers may still serve.
+    pub(super) fn has_lost_partition(&self) -> bool {
+        self.behind.iter().any(|id| !self.versions.contains_key(id))
     }
 
     pub(super) fn mode(&self, process: ProcessId) -> NodeMode {

@@ -23,8 +23,8 @@ use crate::messages::Ctx;
 /// Size of a control batch in bytes.
 const MARKER_SIZE: u32 = 78;
 
-/// Time for which a follower's fetch confirms its leader: a little more than the default `replica.fetch.wait.max.ms`.
-const LEASE: Span = Span::from_ms(600);
+/// Time beyond `replica.fetch.wait.max.ms` for which a follower's fetch confirms its leader.
+const LEASE_MARGIN: Span = Span::from_ms(100);
 
 /// Proof that no marker was appended while a batch was being verified (`VerificationGuard`, KAFKA-14884).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -236,9 +236,12 @@ impl ReplicaManager {
     pub(in crate::kafka) fn is_followed(&self, id: TopicPartition, now: Instant) -> bool {
         let Some(partition) = self.partitions.get(id) else { return false };
         let mut in_sync = partition.remotes.iter().filter(|it| partition.isr.maximal_isr().contains(&it.id));
+        // Idle followers take turns, so with a shorter lease they might never all hold it at once.
+        let lease = Span::from_ms(self.shared.config.replica_fetch_wait_max_ms.into()) + LEASE_MARGIN;
+
         // Below the min ISR, a replica outside the ISR may be elected (KIP-966).
         partition.isr.maximal_isr().len() >= partition.min_isr(&self.shared)
-            && in_sync.all(|it| it.caught_up_at(&self.shared.sessions).is_some_and(|at| now - at.monotonic <= LEASE))
+            && in_sync.all(|it| it.caught_up_at(&self.shared.sessions).is_some_and(|at| now - at.monotonic <= lease))
     }
 
     fn log_end(&self, id: TopicPartition) -> Option<u64> {

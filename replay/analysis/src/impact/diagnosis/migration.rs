@@ -159,6 +159,10 @@ impl Diagnosis<'_> {
         let stalled = || self.stalled_migration().filter(|_| is_stalled || !migration.has_quorum);
         let chain = hazard.map(|hazard| Reason::Migration(hazard).into()).or_else(stalled);
 
+        if chain.is_none() && migration.has_lost_partition() {
+            return Some(Reason::Migration(Hazard::RolledBackBehind { partition: None }).into());
+        }
+
         let is_writing = migration.advanced.is_some_and(|at| state.now - at <= TRANSITION);
         if chain.is_none() && is_writing && violated.contains(&Invariant::DualWriteResumes) {
             return Some(Reason::Migration(Hazard::SlowDualWrite).into());

@@ -22,6 +22,31 @@ pub(super) struct ControlHeader {
     pub(super) broker_epoch: i64,
 }
 
+/// The order of UpdateMetadata requests, for the fix of [`Defect::LateUpdateMetadata`]. Unlike a partition's state, the
+/// list of live brokers has no version.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct UpdateOrder {
+    /// The controller epoch and the origin of the newest request.
+    newest: Option<(i32, Origin)>,
+}
+
+impl UpdateOrder {
+    /// Records a request, and returns whether it is to be applied. It is not if it would bring back an earlier list.
+    pub(super) fn admit(&mut self, parts: &Parts, origin: Origin, request: &UpdateMetadataRequest) -> bool {
+        // Neither number suffices: connections may be accepted out of order, and a new channel counts from zero.
+        let is_late = self.newest.is_some_and(|(epoch, newest)| {
+            epoch == request.controller_epoch && origin.conn < newest.conn && origin.correlation < newest.correlation
+        });
+        if !is_late {
+            self.newest = Some((request.controller_epoch, origin));
+            return true;
+        }
+
+        parts.spec.defects.has(Defect::LateUpdateMetadata)
+            || parts.cache.live_brokers().eq(request.live_brokers.iter().copied())
+    }
+}
+
 impl ZooKeeperMode {
     pub(super) fn on_leader_and_isr(
         &mut self,
@@ -74,6 +99,7 @@ impl ZooKeeperMode {
         let kind = ControlRequestKind::UpdateMetadata;
         let error =
             match self.fence(ctx, parts, ControlHeader { request: kind, controller, controller_epoch, broker_epoch }) {
+                Ok(()) if !self.update_order.admit(parts, origin, request) => ErrorCode::None,
                 Ok(())
                     if !parts.spec.defects.has(Defect::LateUpdateMetadata)
                         && self.kraft().is_none()

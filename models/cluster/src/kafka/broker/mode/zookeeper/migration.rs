@@ -198,7 +198,9 @@ impl ZooKeeperMode {
                 migrating.follow(ctx, true);
                 let is_trusted =
                     *is_full && migrating.trusts_full(request.controller_epoch, &request.partitions, parts);
-                update_metadata(ctx, parts, request, is_trusted);
+                if self.update_order.admit(parts, origin, request) {
+                    update_metadata(ctx, parts, request, is_trusted);
+                }
                 if !is_full {
                     migrating.incremental_epoch = Some(request.controller_epoch);
                 }

@@ -69,6 +69,7 @@ pub(in crate::kafka::broker) struct ZooKeeperMode {
     migrating: Option<Box<Migrating>>,
     /// The metadata log of an earlier migration, which stays on the disk while the broker does not use it.
     old_log: Option<Box<Raft>>,
+    update_order: control::UpdateOrder,
 }
 
 /// The event that the shutdown thread is waiting for, once the logs are closed.
@@ -101,6 +102,7 @@ impl ZooKeeperMode {
             closing: Step::Nothing,
             migrating: migration.map(|raft| Box::new(Migrating::new(spec, raft))),
             old_log: None,
+            update_order: control::UpdateOrder::default(),
         }
     }
 
