@@ -2,9 +2,11 @@
 //! from its previous incarnation counts as the same member. For KIP-848, see also [`super::committed_state`].
 
 use faultline_types::chunked_map::ChunkedMap;
-use faultline_types::id::{Group, MemberId, TopicPartition};
+use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
+use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::group::events::MembershipEvent;
-use faultline_types::observation::Observation;
+use faultline_types::observation::{GroupState, Observation};
+use faultline_types::time::Instant;
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
@@ -17,6 +19,11 @@ pub(super) struct Exclusive {
     groups: ChunkedMap<Group, Owners>,
     /// The first id of each static member that has changed its id.
     first_ids: ChunkedMap<MemberId, MemberId>,
+    /// The coordinator that last loaded a partition, and the time at which it reported the groups that it found.
+    last_load: Option<(ProcessId, Instant)>,
+    /// The generation that each classic group has only from a loaded record, which may never commit. A coordinator
+    /// answers SyncGroup from it at once (`classicGroupSyncToClassicGroup`), and its successor may reuse the number.
+    unconfirmed: ChunkedMap<Group, i32>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -35,11 +42,26 @@ impl Exclusive {
                     self.assign(group, *generation, *member, partitions, views, check_log);
                 }
             }
-            Observation::Assigned { group, generation, member, partitions } => {
+            Observation::Assigned { group, generation, member, partitions }
+                if self.unconfirmed.get(group) != Some(generation) =>
+            {
                 self.assign(group, *generation, *member, partitions, views, check_log);
             }
+            Observation::CoordinatorLoaded { .. } => self.last_load = Some((views.process, views.at)),
+            Observation::GroupState { group, state: GroupState::Stable, generation, .. } => {
+                let is_loaded = self.last_load == Some((views.process, views.at));
+                let is_classic =
+                    views.roster.config.group(group).is_none_or(|it| it.rebalancing != Rebalancing::Consumer);
+                let is_new = self.groups.get(group).is_none_or(|known| known.generation < *generation);
+                if is_loaded && is_classic && is_new {
+                    self.unconfirmed.insert(group.clone(), *generation);
+                }
+            }
             // Its generations start again.
-            Observation::GroupDeleted { group } => _ = self.groups.remove(group),
+            Observation::GroupDeleted { group } => {
+                self.groups.remove(group);
+                self.unconfirmed.remove(group);
+            }
             Observation::Membership { event, .. } => {
                 if let MembershipEvent::StaticJoin { member, replaced: Some(old), .. } = **event {
                     self.first_ids.insert(member, self.first_id(old));

@@ -19,6 +19,9 @@ pub(super) struct Sticky {
     revoked: ChunkedMap<(Group, TopicPartition), (ProcessId, i32)>,
     groups: ChunkedMap<Group, Changes>,
     regained: u64,
+    /// Whether partitions were added or deleted. From then on, the partitions that a group's leader assigns depend on
+    /// the broker that gave it its metadata, and can change back and forth.
+    has_changed_partitions: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -26,7 +29,7 @@ struct Changes {
     members: u32,
     /// The highest generation that has completed its join phase.
     generation: i32,
-    /// The value of `generation` at the last change of members, partitions or coordinators.
+    /// The value of `generation` at the last change of members or coordinators.
     changed_in: i32,
 }
 
@@ -90,7 +93,8 @@ impl Sticky {
         );
         // With KIP-848, every change has its own epoch.
         let has_changed = group_info.rebalancing == Rebalancing::Cooperative
-            && self.groups.get(group).is_none_or(|known| known.changed_in >= revoked_in);
+            && (self.has_changed_partitions
+                || self.groups.get(group).is_none_or(|known| known.changed_in >= revoked_in));
         // KIP-848 assigns by topic id, so a partition of a re-created topic is another one with the same name.
         let is_namesake =
             group_info.rebalancing == Rebalancing::Consumer && views.roster.incarnations(partition).count() > 1;
@@ -108,9 +112,9 @@ impl Sticky {
         self.groups.values_mut().for_each(|known| known.changed_in = known.changed_in.max(known.generation));
     }
 
-    /// Records that a partition was added or deleted. A leader may assign the next generation from its old metadata.
-    pub(super) fn on_partition_changed(&mut self) {
-        self.groups.values_mut().for_each(|known| known.changed_in = known.generation + 1);
+    /// Records that a partition was added or deleted.
+    pub(super) const fn on_partition_changed(&mut self) {
+        self.has_changed_partitions = true;
     }
 
     pub(super) fn forget(&mut self, process: ProcessId) {

@@ -118,6 +118,16 @@ fn regain(h: &mut History, members: u32) {
     assigned(h, 7, A, 3, &[P]);
 }
 
+/// Lets a coordinator load generation 1, in which two members then get the same partition.
+fn share_after_load(h: &mut History) {
+    h.at_once(|h| {
+        h.broker(1, Observation::CoordinatorLoaded { partition: HOME, leader_epoch: 1, groups: 1, offsets: 0 });
+        state(h, GroupState::Stable, 1, 1);
+    });
+    assigned(h, 7, A, 1, &[P]);
+    assigned(h, 6, B, 1, &[P]);
+}
+
 /// Each invariant with the group's protocol, a violating history and a similar legal one.
 pub(super) const CASES: &[(Invariant, Rebalancing, Script, Script)] = &[
     (
@@ -227,6 +237,16 @@ pub(super) const CASES: &[(Invariant, Rebalancing, Script, Script)] = &[
     ),
     (
         Invariant::Exclusive,
+        Rebalancing::Eager,
+        |h| {
+            assigned(h, 7, A, 1, &[P]);
+            share_after_load(h);
+        },
+        // Nothing shows that the loaded generation has committed.
+        share_after_load,
+    ),
+    (
+        Invariant::Exclusive,
         Rebalancing::Consumer,
         |h| {
             let revoking = ConsumerMember { epoch: 1, revoking: [(P, 1)].into(), ..ConsumerMember::default() };
@@ -281,6 +301,19 @@ fn each_invariant_of_the_group_protocols_fails_only_on_its_own_violation() {
         );
         check(&format!("{invariant} sound"), config, good, &Expect { violated: None, allowed: &[] });
     }
+}
+
+#[test]
+fn a_member_may_regain_a_partition_long_after_its_topic_has_grown() {
+    let mut config = grouped();
+    config.groups[0].rebalancing = Rebalancing::Cooperative;
+    let mut h = History::started(config);
+    super::operations::add_partition(&mut h);
+    regain(&mut h, 2);
+
+    let reports = h.checker.finish(h.now());
+    let sticky = reports.iter().find(|report| report.law == Invariant::Sticky).unwrap();
+    assert!(!matches!(sticky.outcome, crate::Outcome::Broken(_)), "{sticky:?}");
 }
 
 #[test]

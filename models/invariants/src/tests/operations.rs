@@ -27,6 +27,12 @@ fn store_topic(h: &mut History, id: TopicId, assignments: &[Assignment]) {
     h.put(&znode::topic_path(P.topic), &znode::encode(&TopicZnode::new(id, assignments.to_vec())));
 }
 
+/// Grows the topic to two partitions.
+pub(super) fn add_partition(h: &mut History) {
+    let replicas = Assignment::settled(znode::brokers(ALL));
+    store_topic(h, TopicId::FIRST, &[replicas.clone(), replicas]);
+}
+
 /// Stores the assignment of a partition that moves from `from` to `target`, or is settled if they are equal.
 fn assign(h: &mut History, from: &[i32], target: &[i32]) {
     store_topic(h, TopicId::FIRST, &[Assignment::moving(&znode::brokers(from), &znode::brokers(target))]);
@@ -385,8 +391,7 @@ fn a_consumer_may_skip_a_new_topic_only_up_to_its_old_position() {
 #[test]
 fn an_added_partition_is_checked_like_the_others() {
     let mut h = healed(checker_config());
-    let replicas = Assignment::settled(znode::brokers(ALL));
-    store_topic(&mut h, TopicId::FIRST, &[replicas.clone(), replicas]);
+    add_partition(&mut h);
     let unmet = h.checker.unmet(h.now());
     let invariants: Vec<_> = unmet.iter().map(|wait| wait.law).collect();
     assert_eq!(invariants, [Invariant::IsrFull, Invariant::MetadataConverges, Invariant::NoStray]);
