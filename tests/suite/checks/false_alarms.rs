@@ -362,3 +362,8 @@ fn a_late_list_of_live_brokers_does_harm_only_with_its_known_bug() {
     let failures = failures(&watch_seeds(&parse(&with_bug), Seeds { start_up: 62_948, faults: 503_591 }, |_| {}));
     assert!(failures.iter().any(|failure| failure.contains("L-ISR-FULL")), "{failures:?}");
 }
+
+#[test]
+fn a_broker_that_has_halted_serves_no_queued_write() {
+    let _ = passing(include_str!("../../data/false-alarms/append-after-halt.yaml"), 87_564, 700_517);
+}

@@ -33,7 +33,7 @@ use faultline_types::kafka::migration::{MigrationEvent, NodeMode};
 use faultline_types::observation::Observation;
 use faultline_types::ports::CONTROLLER_PORT;
 use faultline_types::ports::KAFKA_PORT;
-use faultline_types::process::{Input, Loss, Process};
+use faultline_types::process::{Effect, Input, Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::socket::SocketBuffers;
 use faultline_types::time::Span;
@@ -555,6 +555,11 @@ impl Process for Broker {
             if self.parts.replicas.handle_log_dir_failures(ctx) && self.parts.phase.is_running() {
                 self.mode.log_dir_failed(ctx, &mut self.parts);
             }
+            // The engine drops the effects that follow an exit, so further appends would reach the log unobserved.
+            if ctx.effects.iter().any(|effect| matches!(effect, Effect::Exit { .. })) {
+                break;
+            }
+
             self.after_recovery(ctx);
             self.transactions.follow_session(|| self.mode.session());
             self.mode.resume(ctx, &mut self.parts);
