@@ -228,6 +228,7 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "assignment-on-wall-clock",
     "leader-on-failed-disk",
     "marker-skipped-at-start",
+    "hw-survives-topic",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

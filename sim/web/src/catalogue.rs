@@ -55,7 +55,7 @@ pub(crate) const LAYOUTS: [(&str, &str, &str); 5] = [
 ];
 
 /// The bugs that `docs/findings/kafka-defects.md` lists as confirmed on real brokers.
-pub(crate) const BUGS: [&str; 28] = [
+pub(crate) const BUGS: [&str; 29] = [
     "markers-before-commit",
     "stale-offsets-after-abort",
     "controller-vacancy-missed",
@@ -84,6 +84,7 @@ pub(crate) const BUGS: [&str; 28] = [
     "assignment-on-wall-clock",
     "leader-on-failed-disk",
     "marker-skipped-at-start",
+    "hw-survives-topic",
 ];
 
 pub(crate) fn list() -> Result<Value, String> {

@@ -289,6 +289,7 @@ fn a_release_has_the_defects_of_its_time() {
             "single-voter-commits-early",
             "quorum-on-wall-clock",
             "marker-skipped-at-start",
+            "hw-survives-topic",
         ]
     );
     for (defect, with, without) in [

@@ -1011,4 +1011,9 @@ defects! {
     MarkerSkippedAtStart = "X49", "marker-skipped-at-start", Kafka {
         ticket: "TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue, no ticket found", invariants: ["T-NO-ORPHAN"], fixed_in: "never", since: "0.11.0.0",
     }
+    /// No ticket: the high watermark checkpoint has no topic ids. A broker that crashes just after a topic was created
+    /// again restores the deleted topic's high watermark. Faultline's fix: the entry is deleted with its log.
+    HwSurvivesTopic = "X50", "hw-survives-topic", Kafka {
+        ticket: "Partition.createLog, no ticket found", invariants: ["R-COMMITTED-READ-ONLY"], fixed_in: "never",
+    }
 }

@@ -40,6 +40,7 @@ pub fn of(defect: Defect) -> Setup {
         | Defect::LeaderFoundInVain
         | Defect::CancelDeletesInSync
         | Defect::StrayBlocksNewTopic
+        | Defect::HwSurvivesTopic
         | Defect::StrayHidesNewReplica => Setup::generated(Operations),
         Defect::ExpiredTransactionNotFenced
         | Defect::HangingTransaction

@@ -1,5 +1,6 @@
 //! Deletion of replicas that were reassigned or whose topic was deleted (`LogManager.asyncDelete`).
 
+use faultline_types::defect::Defect;
 use faultline_types::id::{TopicId, TopicPartition};
 use faultline_types::observation::Observation;
 
@@ -45,7 +46,7 @@ impl ReplicaManager {
             partition.step_down(ctx, &mut self.shared);
             let bytes = partition.log.restart_at(0);
             ctx.free(bytes + new_log_bytes(ctx.disk.block) - partition.log.files.index_room());
-            self.shared.storage.forget_log(id, partition.dir);
+            self.shared.storage.forget_log(id, partition.dir, self.shared.defects.has(Defect::HwSurvivesTopic));
             ctx.observe(Observation::LogDeleted { partition: id, topic_id: partition.topic_id });
         }
         self.notify_coordinator(id.topic, CoordinatorEvent::Resigned { partition: id.partition, leader_epoch });

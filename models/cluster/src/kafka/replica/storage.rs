@@ -102,15 +102,20 @@ impl Storage {
     }
 
     /// Forgets a deleted log, so that its flushes and its recovery point do not apply to a new log of the same partition.
-    /// Its high watermark does: Kafka's checkpoint has no topic ids, and keeps the entry until it is next written.
-    pub(super) fn forget_log(&mut self, id: TopicPartition, dir: u8) {
+    /// Its high watermark does if `keeps_hw` is set, as in Kafka, whose checkpoint has the entry until it is next written.
+    pub(super) fn forget_log(&mut self, id: TopicPartition, dir: u8, keeps_hw: bool) {
         let forget = |checkpoint: &mut Checkpoint| {
             *checkpoint = checkpoint.iter().copied().filter(|(partition, _)| *partition != id).collect();
         };
         forget(&mut self.recovery_points);
+        if !keeps_hw {
+            forget(&mut self.high_watermarks);
+        }
+
         for (_, flush) in self.in_flight.iter_mut() {
             match flush {
                 Flush::RecoveryPoints(checkpoint) => forget(checkpoint),
+                Flush::HighWatermarks(checkpoint) if !keeps_hw => forget(checkpoint),
                 Flush::Log { partition, offset, .. } if *partition == id => *offset = 0,
                 _ => {}
             }

@@ -40,6 +40,7 @@ const MODE_INDEPENDENT_DEFECTS: &[Defect] = &[
     Defect::StaticLeaderMissesPartitions,
     Defect::RetryOutsideWindow,
     Defect::DivergenceBelowLogStart,
+    Defect::HwSurvivesTopic,
 ];
 
 /// Known bugs that exist only in KRaft mode.
