@@ -29,6 +29,7 @@ fn store_topic(h: &mut History, id: TopicId, assignments: &[Assignment]) {
 
 /// Grows the topic to two partitions.
 pub(super) fn add_partition(h: &mut History) {
+    assign(h, ALL, ALL);
     let replicas = Assignment::settled(znode::brokers(ALL));
     store_topic(h, TopicId::FIRST, &[replicas.clone(), replicas]);
 }
