@@ -23,7 +23,7 @@ final class HwSurvivesTopic {
   private static boolean run() throws Exception {
     var settings = Map.of("min.insync.replicas", "2", "controlled.shutdown.enable", "false");
     var cluster = new Cluster(List.of(11), List.of(1, 2), settings);
-    Path disk = cluster.useDisks(1, 1).get(0);
+    final Path disk = cluster.useDisks(1, 1).get(0);
     cluster.formatAndStart();
     Topic control = Topic.create(cluster.admin(1), "control", 1, 2);
     Topic orders = Topic.create(cluster.admin(1), "orders", 1, 2);
