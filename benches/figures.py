@@ -2,7 +2,7 @@
 """Measure the manual's tables and retake its screenshot.
 
 Each table replaces the text between `<!-- NAME -->` and `<!-- end of NAME -->` in its page, and names the build and
-the hardware that produced it. Pass a `dist` build. All parts take about an hour on 2 cores.
+the hardware that produced it. Pass a `dist` build. All parts take about 80 minutes.
 """
 
 import argparse
@@ -559,7 +559,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sim", type=Path, help="the program to measure, such as target/dist/sim")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
-    parser.add_argument("--within", type=int, default=1024, metavar="N", help="schedules per search (default: 1024)")
+    parser.add_argument("--within", type=int, default=2048, metavar="N", help="schedules per search (default: 2048)")
     parser.add_argument("--quick", action="store_true", help="test this script: tiny sizes, written to target/figures")
     arguments = parser.parse_args()
     root = REPOSITORY / "target/figures" if arguments.quick else REPOSITORY
