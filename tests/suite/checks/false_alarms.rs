@@ -473,3 +473,21 @@ fn a_member_may_regain_a_partition_whose_assignment_its_coordinator_lost() {
     let finished = passing(include_str!("../../data/false-alarms/lost-assignment.yaml"), 162_850, 1_302_804);
     assert!(is_allowed(&finished, "G-STICKY"));
 }
+
+#[test]
+fn the_unclean_election_of_a_deposed_leader_may_lose_the_records_of_its_successor() {
+    let finished = passing(include_str!("../../data/false-alarms/deposed-leader-returns.yaml"), 187_507, 1_500_059);
+    assert!(is_allowed(&finished, "J-LOST-WRITE"));
+}
+
+#[test]
+fn a_group_gets_time_to_discover_the_partitions_that_a_restarted_broker_left_out() {
+    let all = observed(include_str!("../../data/false-alarms/partial-metadata.yaml"), 187_620, 1_500_964);
+    let mut assigned = Vec::new();
+    for seen in &all {
+        if let Observation::Assigned { partitions, .. } = &seen.what {
+            assigned.push(partitions.len());
+        }
+    }
+    assert_eq!(assigned, [1, 2]);
+}

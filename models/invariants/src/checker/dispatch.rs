@@ -481,15 +481,19 @@ impl InvariantChecker {
             }
             Observation::MetadataServed { states } => {
                 let Some(broker) = self.seen.roster.broker(process) else { return };
-                let mut has_grown = false;
+                let (mut has_learnt, mut has_grown) = (false, false);
                 for state in states.iter() {
                     if let Some(partition) = self.seen.roster.partition(state.partition) {
+                        has_learnt |= !self.converges.is_served(partition, broker);
                         self.converges.on_served(partition, broker, state, views);
                         has_grown |= self.converges.grows_topic(partition, state, at);
                     }
                 }
-                // Clients that saw a half-created topic learn of the rest only when their metadata expires.
-                if has_grown && at > self.seen.roster.config.start && !self.operations.has_changed_topics {
+                if at <= self.seen.roster.config.start || self.operations.has_changed_topics {
+                    return;
+                }
+                // Clients that saw a part of a topic learn of the rest only when their metadata expires.
+                if has_grown || (has_learnt && self.converges.serves_partial_topic(broker, views)) {
                     self.operations.has_changed_topics = true;
                     self.extend_deadline(at);
                 }

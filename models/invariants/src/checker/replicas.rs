@@ -165,7 +165,12 @@ impl InvariantChecker {
 
     /// Adopts the leader's log as the committed log after an allowed loss.
     fn rebase(&mut self, broker: usize, partition: usize, leader_epoch: i32, at: Instant) {
+        let committed = self.seen.logs.committed(partition);
+        let is_deposed = committed.true_hw_of(leader_epoch) < committed.true_hw();
         let to = self.seen.logs.rebase(broker, partition, leader_epoch);
+        if is_deposed {
+            self.seen.preconditions.on_displaced(partition, to);
+        }
         let permit = self.seen.preconditions.on_loss(partition, to);
         self.records[partition].on_loss(to);
         self.compact_equal.on_loss(partition);

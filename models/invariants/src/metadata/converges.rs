@@ -4,7 +4,7 @@
 //! C-VIEW-STALENESS: how long a broker served stale state. This is only reported, since the checker does not observe
 //! whether the broker could have received the update.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::Topic;
 use faultline_types::observation::ServedState;
@@ -63,6 +63,28 @@ impl Converges {
     pub(crate) fn grows_topic(&mut self, partition: usize, state: &ServedState, at: Instant) -> bool {
         let is_new = !std::mem::replace(&mut self.was_served[partition], true);
         is_new && *self.first_served.entry(state.partition.topic).or_insert(at) < at
+    }
+
+    /// Returns whether a broker has served a partition since it started.
+    pub(crate) fn is_served(&self, partition: usize, broker: usize) -> bool {
+        self.served[partition * self.brokers + broker].partition_epoch.is_some()
+    }
+
+    /// Returns whether a broker serves only some partitions of a topic that clients use.
+    ///
+    /// A new ZooKeeper-mode controller first sends the partitions that have a live replica
+    /// (`KafkaController.onControllerFailover`). A restarted broker knows no others until the next update.
+    pub(crate) fn serves_partial_topic(&self, broker: usize, views: Views<'_>) -> bool {
+        let (mut served, mut missing) = (BTreeSet::new(), BTreeSet::new());
+        for partition in views.store.live_partitions() {
+            let topic = views.roster.name(partition).topic;
+            if self.is_served(partition, broker) {
+                served.insert(topic);
+            } else {
+                missing.insert(topic);
+            }
+        }
+        served.intersection(&missing).any(|topic| !topic.is_internal())
     }
 
     /// Records the state that a broker serves from now on.

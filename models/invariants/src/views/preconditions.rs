@@ -68,6 +68,9 @@ struct Partition {
     reach: u64,
     /// The reason for its latest allowed loss of committed records.
     loss: Option<Permit>,
+    /// The offset from which a deposed leader's records have replaced those of a later epoch in the committed log.
+    /// `None` once the replicas have converged.
+    displaced_from: Option<u64>,
     /// The offsets that were acknowledged to producers whose coordinator had lost their epoch.
     reissued: ChunkedMap<u64, Permit>,
     unclean: Vec<Unclean>,
@@ -221,6 +224,12 @@ impl Preconditions {
         permit
     }
 
+    /// Records that a deposed leader has committed over the records of a later epoch, from offset `from` on.
+    pub(crate) fn on_displaced(&mut self, partition: usize, from: u64) {
+        let displaced_from = &mut self.partitions[partition].displaced_from;
+        *displaced_from = Some(displaced_from.map_or(from, |earlier| earlier.min(from)));
+    }
+
     /// Returns whether an election or a restart can still affect new records.
     pub(crate) fn is_at_risk(&self, partition: usize) -> bool {
         let Partition { unclean, hazards, .. } = &self.partitions[partition];
@@ -231,7 +240,8 @@ impl Preconditions {
     /// nothing from now on.
     pub(crate) fn on_converged(&mut self, partition: usize) {
         let periods = &self.windows[partition * self.brokers..];
-        let Partition { reach, unclean, hazards, .. } = &mut self.partitions[partition];
+        let Partition { reach, unclean, hazards, displaced_from, .. } = &mut self.partitions[partition];
+        *displaced_from = None;
         for election in unclean {
             election.to.get_or_insert(*reach);
         }
@@ -334,8 +344,11 @@ impl Preconditions {
 
     /// Handles a new leader whose log matches the committed log below the given offset.
     pub(crate) fn on_leader_begin(&mut self, partition: usize, epoch: i32, divergence_offset: u64) {
-        for unclean in self.partitions[partition].unclean.iter_mut().filter(|unclean| unclean.epoch <= epoch) {
-            unclean.kept_to.get_or_insert(divergence_offset);
+        let Partition { unclean, displaced_from, .. } = &mut self.partitions[partition];
+        // A leader that has the records of a deposed one lacks those that they replaced.
+        let kept_to = displaced_from.map_or(divergence_offset, |from| from.min(divergence_offset));
+        for election in unclean.iter_mut().filter(|election| election.epoch <= epoch) {
+            election.kept_to.get_or_insert(kept_to);
         }
     }
 
