@@ -119,7 +119,8 @@ impl Live {
             Err(panicked) => {
                 // tokio's own advice would connect the guest to the real network.
                 let is_real_io = panicked.message.contains("IO is disabled");
-                let hint = if is_real_io { " In a guest, use `crate::net` instead of `tokio::net`." } else { "" };
+                let hint =
+                    if is_real_io { " In a guest, use `faultline_guest::net` instead of `tokio::net`." } else { "" };
                 violate(&mut os, NO_PANIC, format_args!("{panicked}{hint}"));
                 Some("panic")
             }
