@@ -188,6 +188,6 @@ fn golden_fingerprint_is_the_same_in_five_processes() {
     for _ in 0..5 {
         let run = Run::new(&scenario("chaos.yaml"), &["--seed", "3"]);
         assert_eq!(run.status(), "degraded");
-        assert_eq!(run.field("end", "fingerprint"), "c45d529cd70e570c");
+        assert_eq!(run.field("end", "fingerprint"), "4045e0cc76574760");
     }
 }
