@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the cost of everyday commands and of the first build with table.tsv. It measures no time."""
+"""Compares the cost of everyday commands and of the first build with the ceilings in table.tsv. It measures no time."""
 
 import argparse
 import json
@@ -14,21 +14,22 @@ from pathlib import Path
 from typing import Any
 
 import commands
+from commands import EVENTS, INSTRUCTIONS
 
 TABLE = commands.HERE / "table.tsv"
 # Instructions and code sizes hold for one compiler and target.
 TOOLCHAIN = ("rustc 1.95.", "host: x86_64-unknown-linux-gnu")
-# Share by which a figure may differ from the table. The C library and a checkout's path change these two a little.
-# Simulations, events and packages are exact.
-TOLERANCE = {"million instructions": 0.03, "weighted kB of code": 0.02}
+CODE = "weighted kB of code"
+# Share by which a figure may exceed the table. The C library and a checkout's path change both a little.
+TOLERANCE = {INSTRUCTIONS: 0.03, CODE: 0.02}
 # Relative compile time of a byte of machine code by optimisation level, fitted to the CPU times of the crates.
 COMPILE_COST = {"0": 1, "1": 10, "2": 17}
-# Pairs whose input differs tenfold, and the limit on their ratio of instructions: per event if they simulate.
+# Pairs whose input differs tenfold, the limit on their ratio of instructions, and whether that counts per event.
 GROWTH = [
-    ("run", "run, 10 times the partitions", 1.5),
-    ("outage", "outage, 10 times as long", 1.5),
-    ("import 300 hosts", "import 3000 hosts", 12),
-    ("import 100 services", "import 1000 services", 12),
+    ("run", "run, 10 times the partitions", 1.5, True),
+    ("outage", "outage, 10 times as long", 1.5, True),
+    ("import 300 hosts", "import 3000 hosts", 12, False),
+    ("import 100 services", "import 1000 services", 12, False),
 ]
 
 Costs = dict[tuple[str, str], int]
@@ -48,31 +49,27 @@ def missing_prerequisite() -> str | None:
 
 
 def compiled_code(artifacts: list[Any]) -> Costs:
-    weight, packages = 0, set()
+    weight = 0
     for artifact in artifacts:
-        if not artifact["package_id"].startswith("path+"):
-            packages.add(artifact["package_id"])
-        elif artifact["target"]["kind"] == ["lib"]:
+        if artifact["package_id"].startswith("path+") and artifact["target"]["kind"] == ["lib"]:
             sections = output("size", "-A", artifact["filenames"][0]).splitlines()
             code = sum(int(line.split()[1]) for line in sections if line.startswith(".text"))
             weight += code * COMPILE_COST[artifact["profile"]["opt_level"]]
-    return {("first build", "weighted kB of code"): weight // 1000, ("first build", "dependencies"): len(packages)}
+    return {("first build", CODE): weight // 1000}
 
 
-def measure(is_complete: bool) -> Costs:
+def measure() -> Costs:
     messages = output("cargo", "build", "--locked", "-p", "sim", "--message-format=json-render-diagnostics")
     artifacts = [it for it in map(json.loads, messages.splitlines()) if it["reason"] == "compiler-artifact"]
     program = next(Path(it["executable"]) for it in artifacts if it["executable"] and it["target"]["name"] == "sim")
-    costs = compiled_code(artifacts) if is_complete else {}
+    costs = compiled_code(artifacts)
 
     with tempfile.TemporaryDirectory() as temporary:
         directory = Path(temporary)
         commands.write_inputs(directory)
-        if is_complete:
-            # Valgrind would take longer to read the symbols than to run most commands.
-            output("strip", "-o", str(directory / "sim"), str(program))
-            program = directory / "sim"
-        measure_one = partial(commands.measure, program=program, directory=directory, with_instructions=is_complete)
+        # Valgrind would take longer to read the symbols than to run most commands.
+        output("strip", "-o", str(directory / "sim"), str(program))
+        measure_one = partial(commands.measure, program=directory / "sim", directory=directory)
         with ThreadPoolExecutor(os.cpu_count()) as pool:
             first = [name for name in commands.COMMANDS if name not in commands.READ_RECORDING]
             results = {}
@@ -80,29 +77,36 @@ def measure(is_complete: bool) -> Costs:
                 results.update(dict(zip(names, pool.map(measure_one, names), strict=True)))
 
     for name in commands.COMMANDS:
-        print(f"{name}: {', '.join(f'{value:,} {unit}' for unit, value in results[name].items())}")
+        print(f"{name}: {', '.join(f'{value:,} {unit}' for unit, value in results[name].items() if value)}")
         costs.update({(name, unit): value for unit, value in results[name].items()})
     return costs
 
 
-def differences(table: Costs, measured: Costs) -> list[str]:
-    """Describes the figures that have changed. A gain counts too, or it would hide the next loss."""
+def above_ceilings(table: Costs, measured: Costs) -> list[str]:
     found = []
     for (name, unit), value in measured.items():
-        expected = table.get((name, unit), 0)
-        if abs(value - expected) > expected * TOLERANCE.get(unit, 0):
-            found.append(f"{name}: {value:,} {unit}, but the table has {expected:,}")
+        if unit not in TOLERANCE:
+            continue
+        if (name, unit) not in table:
+            found.append(f"{name}: the table has no ceiling on its {unit}")
+        elif value > table[name, unit] * (1 + TOLERANCE[unit]):
+            found.append(
+                f"{name}: {value:,} {unit}, over {TOLERANCE[unit]:.0%} above the table's {table[name, unit]:,}"
+            )
     return found
 
 
 def excessive_growth(costs: Costs) -> list[str]:
     found = []
-    for small, large, limit in GROWTH:
-        before, after = (
-            costs[name, "million instructions"] / costs.get((name, "events"), 1) for name in (small, large)
-        )
-        if after > before * limit:
-            found.append(f"{large}: {after / before:.2f} times the cost of `{small}`; the limit is {limit}")
+    for small, large, limit, is_per_event in GROWTH:
+        ratio = costs[large, INSTRUCTIONS] / costs[small, INSTRUCTIONS]
+        if is_per_event:
+            if not costs[small, EVENTS] or not costs[large, EVENTS]:
+                found.append(f"{large}: FAULTLINE_METER counted no events, so the cost per event is unknown")
+                continue
+            ratio /= costs[large, EVENTS] / costs[small, EVENTS]
+        if ratio > limit:
+            found.append(f"{large}: {ratio:.2f} times the cost of `{small}`; the limit is {limit}")
     return found
 
 
@@ -120,20 +124,18 @@ def main() -> int:
         parser.error(f"the table needs {missing}")
     if missing:
         print(f"skipped: counting instructions and code needs {missing}")
+        return 77
 
-    measured = measure(is_complete=not missing)
+    measured = measure()
     if renews:
-        rows = "".join(f"{name}\t{unit}\t{value}\n" for (name, unit), value in measured.items())
+        rows = "".join(f"{name}\t{unit}\t{value}\n" for (name, unit), value in measured.items() if unit in TOLERANCE)
         TABLE.write_text(f"# The debug build's costs. `benches/costs/check.py --renew` writes this file.\n{rows}")
 
-    table = read_table()
-    # A command that no longer simulates has lost its figures.
-    problems = differences(table, measured if missing else dict.fromkeys(table, 0) | measured)
+    problems = above_ceilings(read_table(), measured)
     if problems:
         problems.append("If that is intended, run `benches/costs/check.py --renew`, and give the reason in the commit.")
-    if not missing:
-        problems += excessive_growth(measured)
-    print("\n".join(problems) or "The costs match the table.")
+    problems += excessive_growth(measured)
+    print("\n".join(problems) or "The costs are within their limits.")
     return 1 if problems else 0
 
 

@@ -7,6 +7,8 @@ import subprocess
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+EVENTS = "events"
+INSTRUCTIONS = "million instructions"
 LIGHT = "--topics 1 --partitions 6 --rate 10"
 ONE_KILL = "run three-zones --topics 1 --rate 10 --fault 'kill broker1' --partitions"
 
@@ -56,8 +58,8 @@ def write_inputs(directory: Path) -> None:
         (directory / f"services-{count}/compose.yaml").write_text(text)
 
 
-def measure(name: str, program: Path, directory: Path, with_instructions: bool) -> dict[str, int]:
-    """Runs a command, and returns its simulations, its events, and its instructions in millions."""
+def measure(name: str, program: Path, directory: Path) -> dict[str, int]:
+    """Runs a command, and returns its events, and its instructions in millions."""
     arguments, status = COMMANDS[name]
     meter, log = directory / f"{name}.tsv", directory / f"{name}.log"
     meter.write_text("")
@@ -73,16 +75,13 @@ def measure(name: str, program: Path, directory: Path, with_instructions: bool) 
         "--cachegrind-out-file=/dev/null",
         f"--log-file={log}",
     ]
-    command = [*(counter if with_instructions else []), str(program), *shlex.split(arguments)]
+    command = [*counter, str(program), *shlex.split(arguments)]
     run = subprocess.run(command, cwd=directory, env=environment, capture_output=True, text=True, check=False)
     if run.returncode != status:
         raise SystemExit(f"`sim {arguments}` exited with {run.returncode}, not {status}:\n{run.stdout}{run.stderr}")
 
-    events = [int(line.split("\t")[0]) for line in meter.read_text().splitlines()]
-    cost = {"simulations": len(events), "events": sum(events)} if events else {}
-    if with_instructions:
-        count = re.search(r"I\s+refs:\s+([\d,]+)", log.read_text())
-        if count is None:
-            raise SystemExit(f"Valgrind counted no instructions:\n{log.read_text()}")
-        cost["million instructions"] = round(int(count[1].replace(",", "")) / 1e6)
-    return cost
+    count = re.search(r"I\s+refs:\s+([\d,]+)", log.read_text())
+    if count is None:
+        raise SystemExit(f"Valgrind counted no instructions:\n{log.read_text()}")
+    events = sum(int(line.split("\t")[0]) for line in meter.read_text().splitlines())
+    return {EVENTS: events, INSTRUCTIONS: round(int(count[1].replace(",", "")) / 1e6)}

@@ -24,7 +24,7 @@ pub(crate) fn write(directory: &Path, name: &str, contents: impl AsRef<[u8]>) {
     std::fs::write(path, contents).expect("a file can be written");
 }
 
-/// Returns a command that runs `sim` on the account of the current test, whose events the gate limits.
+/// Returns a command that runs `sim` on the account of the current test, so that the gate can list the heaviest.
 pub(crate) fn program() -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
     charge_to_test(&mut command);
