@@ -20,6 +20,14 @@ fetch_kafka() {
   mv "$jars.partial" "$jars"
 }
 
+# Downloads Javassist, and sets `javassist` to its jar.
+fetch_javassist() {
+  needs mvn
+  javassist=$root/target/hosted/javassist.jar
+  [ -f "$javassist" ] || download Javassist mvn -q -B dependency:copy -Dartifact=org.javassist:javassist:3.30.2-GA \
+    -Dmdep.stripVersion -DoutputDirectory="${javassist%/*}"
+}
+
 # Downloads JaCoCo's agent and command line into $jacoco.
 fetch_jacoco() {
   local artifact

@@ -65,6 +65,8 @@ public final class MemberIds {
 
   /** The source behind {@code UUID.randomUUID}. */
   public static final class Source extends SecureRandomSpi {
+    private static final long serialVersionUID = 1;
+
     @Override
     protected void engineNextBytes(byte[] bytes) {
       ByteBuffer.wrap(bytes).putInt(0, (int) (next >>> 32)).putInt(bytes.length - 4, (int) next);
