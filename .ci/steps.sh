@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154  # The caller defines `steps`.
 # Chooses and runs the steps of the gate. A step is a function that passes, fails, or prints `skipped: REASON` and exits with 77.
 
-passed=0 failures=() skips=() stale=() running='' lane=''
+passed=0 failures=() skips=() not_run=() running='' lane=''
 log=$(mktemp) lane_log=$(mktemp)
 trap 'rm -f "$log" "$lane_log"; [ -z "$running" ] || kill "$running"; [ -z "$lane" ] || kill "$lane"' EXIT
 trap 'exit 130' INT
@@ -35,7 +35,7 @@ step() {
 }
 
 # Usage: run_named NAME...
-# Runs these steps in the order of `steps`, whose entries are "NAME LANE LIMIT KIND INPUT...".
+# Runs these steps in the order of `steps`, whose entries are "NAME LANE LIMIT KIND [MINUTES]".
 run_named() {
   local name entry limit kind
   for name; do
@@ -88,11 +88,12 @@ join_lane() {
   if [ -n "$count" ]; then passed=$((passed + count)); else failures+=("the background steps: exit status $status"); fi
 }
 
-# Lists the stale steps, the skips and the failures. Fails if a step has failed, or if NO_SKIPS is set and anything was skipped.
+# Lists the costly steps that had no turn, the skips and the failures. Fails if a step has failed, or if NO_SKIPS is set and
+# anything was skipped.
 summary() {
   local line
   printf '\n== summary, after %d min\n' $((SECONDS / 60))
-  [ ${#stale[@]} = 0 ] || echo "STALE    ${stale[*]}"
+  [ ${#not_run[@]} = 0 ] || echo "NOT RUN  ${not_run[*]}"
   for line in "${skips[@]}"; do echo "SKIPPED  $line"; done
   for line in "${failures[@]}"; do echo "FAILED   $line"; done
   echo "steps: $passed passed, ${#failures[@]} failed, ${#skips[@]} skipped"

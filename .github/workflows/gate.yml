@@ -5,11 +5,11 @@ on:
   workflow_call:
     inputs:
       all:
-        description: Whether to run every step, whatever has changed.
+        description: Whether to run every step, however long that takes.
         type: boolean
         required: true
       strict:
-        description: Whether a skipped or stale step fails the gate.
+        description: Whether a skipped step fails the gate.
         type: boolean
         default: false
 
@@ -23,12 +23,14 @@ env:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    # Without a cache, two cores need up to 120 and 50 minutes.
-    timeout-minutes: ${{ inputs.all && 270 || 120 }}
+    # On two slow cores, the standard steps need an hour, and the costly ones up to five more. GitHub allows a job six.
+    timeout-minutes: ${{ inputs.all && 360 || 120 }}
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # `previous_release` builds an earlier commit.
+          fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
       - uses: Swatinem/rust-cache@v2
