@@ -122,7 +122,9 @@ fn has_flag(command: &clap::Command, name: &str) -> bool {
 fn every_command_in_a_shell_block_parses() {
     let mut count = 0;
     for (page, text) in pages() {
-        for words in blocks(&text.replace("\\\n", ""), "sh").flat_map(str::lines).filter_map(arguments) {
+        let text = text.replace("\\\n", "");
+        let prompted = blocks(&text, "console").flat_map(str::lines).filter_map(|line| line.strip_prefix("$ "));
+        for words in blocks(&text, "sh").flat_map(str::lines).chain(prompted).filter_map(arguments) {
             count += 1;
             if let Err(error) = parse(&words) {
                 panic!("{page}: sim {}\n{error}", words.join(" "));

@@ -3,7 +3,9 @@
 //! With `MAKE_DOCS=1`, the generated tables and the sample output are rewritten instead.
 
 mod commands;
+mod excerpt;
 mod faults;
+mod fences;
 mod made;
 mod samples;
 mod tables;
@@ -41,8 +43,7 @@ fn pages() -> Vec<(String, String)> {
 
 /// Returns the page's code blocks in the given language.
 fn blocks<'a>(page: &'a str, language: &'a str) -> impl Iterator<Item = &'a str> {
-    let fences = page.split("\n```").skip(1).step_by(2);
-    fences.filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
+    fences::fences(page).into_iter().filter(move |fence| fence.language == language).map(|fence| fence.body)
 }
 
 /// Returns the parts of the page outside its code blocks.
