@@ -176,6 +176,7 @@ fn execute(cli: Cli, invocation: &Invocation, matches: &ArgMatches) -> Result<Ex
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
     cluster::forget_files();
+    input::disk::forget();
     let _ledger = faultline_record::writer::ledger::open();
     let (cli, mut invocation, matches) = parse();
     logging::init();

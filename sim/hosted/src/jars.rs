@@ -36,7 +36,8 @@ pub struct Jars {
     pub hashes: BTreeMap<String, String>,
     /// The names in `hashes` that precede the server's jars.
     pub patches: Vec<String>,
-    pub(crate) class_path: Vec<PathBuf>,
+    /// The jars and directories of classes, in the order in which Java searches them.
+    pub class_path: Vec<PathBuf>,
 }
 
 impl Jars {

@@ -4,5 +4,6 @@ mod bug_search;
 mod comparisons;
 mod fuzz;
 mod own_cluster;
+mod resumption;
 mod shards;
 mod unfinished;

@@ -7,6 +7,8 @@ mod kafka_jars;
 #[cfg(unix)]
 mod outputs;
 mod project;
+#[cfg(unix)]
+mod read_files;
 
 use std::path::Path;
 use std::process::Command;
@@ -261,7 +263,6 @@ fn shrink_distinguishes_a_passing_run_from_bad_input() {
         (&["shrink", "missing.flt"], 2, "missing.flt: "),
         (&["shrink"], 2, "required"),
         (&["shrink", "--scenario", "hw-truncation"], 2, "--seed"),
-        (&["shrink", "clean.flt", "--out", "clean.flt"], 2, "would overwrite the input file"),
         (&["shrink", "clean.flt", "--out", "small.yaml"], 2, "expected the name of a replay file"),
         (&["shrink", "clean.flt", "--budget", "soon"], 2, "--budget soon: expected a positive duration"),
         (&["shrink", "clean.flt", "--topics", "1"], 2, "apply to a scenario, not to a replay file"),

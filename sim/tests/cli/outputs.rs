@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Command, CommandFactory, value_parser};
 
+use super::read_files::read_by;
 use crate::common::{
     all_output, assert_contains, assert_exit, assert_refused, command, sim_line, test_dir, text, write,
 };
@@ -31,7 +32,7 @@ const FILES: [(&str, &str, &str, &str); 22] = [
     ("run", "mine.yaml", "mine.yaml base.yaml", "record result"),
     ("run", "drill.json --on mine.yaml", "drill.json mine.yaml", "journal"),
     ("report", "run.flt", "run.flt", "out"),
-    ("shrink", "run.flt --runs 2", "run.flt", "out"),
+    ("shrink", "--scenario mine.yaml --seed 0 --max-outage 1s --runs 2", "base.yaml", "out"),
     ("audit", "mine.yaml --seeds 1 --goal-only --survive controller-killed", "mine.yaml", "page out junit"),
     ("fuzz", "mine.yaml --seeds 0..1", "mine.yaml", "json junit"),
     ("fuzz", "--cluster conf --seeds 0..1", "conf/server.properties", "json"),
@@ -160,7 +161,7 @@ fn an_output_that_is_an_input_is_refused_before_any_work() {
 }
 
 #[test]
-fn an_output_that_is_a_link_is_written_through_it() {
+fn an_output_is_written_through_a_link_and_replaces_nothing_that_was_read() {
     let dir = inputs();
     let dir = dir.path();
     symlink("target", dir.join("link")).unwrap();
@@ -170,9 +171,18 @@ fn an_output_that_is_a_link_is_written_through_it() {
             options.split(' ').filter(|it| !matches!((name, *it), ("bridge run" | "dr", _) | ("audit", "junit")))
         {
             write(dir, "target", "old");
-            let output = invoke(dir, (name, arguments, option), "link");
+            let mut output = None;
+            let read = read_by(dir, || output = Some(invoke(dir, (name, arguments, option), "link")));
+            let output = output.unwrap();
             let is_written = dir.join("link").is_symlink() && fs::read(dir.join("target")).unwrap() != b"old";
             assert!(is_written, "{name} --{option}: {}", all_output(&output));
+
+            for path in read.iter().filter(|path| !path.ends_with("target")) {
+                let before = fs::read(path).unwrap();
+                let output = invoke(dir, (name, arguments, option), path.to_str().unwrap());
+                let is_refused = output.status.code() == Some(2) && fs::read(path).unwrap() == before;
+                assert!(is_refused, "{name} --{option} {}: {}", path.display(), all_output(&output));
+            }
         }
     }
 }
@@ -211,6 +221,31 @@ fn a_shrunk_scenario_replaces_only_an_earlier_one() {
     for _ in 0..2 {
         assert_exit(&shrink("run.flt --out small.flt"), 0);
     }
+}
+
+#[test]
+fn a_replay_file_is_shrunk_in_place_and_every_original_is_kept() {
+    let dir = inputs();
+    let dir = dir.path();
+    let read = |name: &str| fs::read(dir.join(name)).unwrap();
+    write(dir, "run.yaml", BASE);
+    symlink("run.flt", dir.join("link.flt")).unwrap();
+
+    let first = read("run.flt");
+    let printed = assert_exit(&sim_line(dir, "shrink run.flt --runs 2 -o run.flt"), 0);
+    assert_contains(&printed, &["The original of run.flt is kept as run.orig.flt.", "run run.min.yaml"]);
+    let second = read("run.flt");
+    let printed = assert_exit(&sim_line(dir, "shrink link.flt --runs 2 -o conf/../run.flt --format json"), 0);
+    assert_contains(&printed, &[r#""original":"conf/../run.orig-2.flt""#]);
+    assert!(first != second && read("run.orig.flt") == first && read("run.orig-2.flt") == second);
+    assert_eq!(read("run.yaml"), BASE.as_bytes());
+    assert_exit(&sim_line(dir, "replay run.flt"), 1);
+
+    // A command that ends without a result leaves the directory as it was.
+    assert_exit(&sim_line(dir, "run mine.yaml --record clean.flt"), 0);
+    let before = (read("clean.flt"), fs::read_dir(dir).unwrap().count());
+    assert_exit(&sim_line(dir, "shrink clean.flt -o clean.flt"), 1);
+    assert!((read("clean.flt"), fs::read_dir(dir).unwrap().count()) == before);
 }
 
 #[test]

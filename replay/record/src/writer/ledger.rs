@@ -4,6 +4,7 @@
 //! the work begins. The ledger is closed until [`open`] is called, so a library's user can still rewrite a file in place.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::Metadata;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -58,9 +59,32 @@ impl Identity {
     }
 }
 
+/// Returns whether two paths lead to one regular file that exists.
+pub fn is_same_file(path: &Path, other: &Path) -> bool {
+    path.is_file() && other.is_file() && Identity::of(path).is_some_and(|file| Identity::of(other) == Some(file))
+}
+
+/// A file that the command has read.
+#[derive(Clone, Debug)]
+pub struct Input {
+    /// The file, as it was named.
+    pub path: PathBuf,
+    when_read: Metadata,
+}
+
+impl Input {
+    /// Returns whether the file, which now has `length` bytes, has not been written since the command first read it.
+    pub fn is_as_read(&self, length: usize) -> bool {
+        let is_as_old = |now: Metadata| now.modified().ok() == self.when_read.modified().ok();
+        length as u64 == self.when_read.len() && self.path.metadata().is_ok_and(is_as_old)
+    }
+}
+
 #[derive(Default)]
 struct Ledger {
     inputs: BTreeMap<Identity, PathBuf>,
+    /// The inputs under each of their names.
+    names: BTreeMap<PathBuf, Input>,
     /// The description of each declared output.
     outputs: BTreeMap<Identity, String>,
     /// The paths that the command has written. Reading one back does not make it an input.
@@ -98,9 +122,11 @@ pub fn open() -> Open {
 /// Records an input. The caller must [`check`] before its work begins.
 pub fn note_input(path: &Path) {
     with_ledger(|ledger| {
-        if !path.is_file() || ledger.written.contains(path) {
+        let when_read = path.metadata().ok().filter(Metadata::is_file)?;
+        if ledger.written.contains(path) {
             return None;
         }
+        ledger.names.entry(path.to_owned()).or_insert_with(|| Input { path: path.to_owned(), when_read });
         ledger.inputs.insert(Identity::of(path)?, path.to_owned())
     });
 }
@@ -112,6 +138,16 @@ pub fn note_input(path: &Path) {
 pub fn add_input(path: &Path) -> Result<(), Collision> {
     note_input(path);
     check()
+}
+
+/// Returns the inputs so far.
+pub fn inputs() -> Vec<Input> {
+    with_ledger(|ledger| Some(ledger.names.values().cloned().collect())).unwrap_or_default()
+}
+
+/// Allows an input to be replaced. The caller has kept a copy of it.
+pub fn release(path: &Path) {
+    with_ledger(|ledger| ledger.inputs.remove(&Identity::of(path)?));
 }
 
 /// Declares an output. `label` names it in errors, as in `--json`.

@@ -52,6 +52,14 @@ pub trait Storage {
         self.read_properties(path)
     }
 
+    /// Returns whether a file that begins with this text is one of Faultline's outputs, which a search skips.
+    fn is_output(&self, _path: &Path, _text: &str) -> bool {
+        false
+    }
+
+    /// Learns that a search has dismissed a file.
+    fn note_unrelated(&self, _: &Path) {}
+
     /// Returns whether a path is a symbolic link.
     fn is_link(&self, _: &Path) -> bool {
         false

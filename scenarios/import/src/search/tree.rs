@@ -226,7 +226,8 @@ impl Tree {
         }
 
         for path in files {
-            let Some(mut entry) = read(storage, path) else {
+            let Some(mut entry) = read(storage, path.clone()) else {
+                storage.note_unrelated(&path);
                 tree.unrelated += 1;
                 continue;
             };
@@ -292,8 +293,8 @@ fn read(storage: &dyn Storage, path: PathBuf) -> Option<Entry> {
         }
         Err(_) => return None,
     };
-    // An earlier import quotes the settings that it assumed, which are no statements of the user.
-    if is_earlier_import(&text) {
+    // An earlier import or report quotes settings, which are no statements of the user.
+    if is_earlier_import(&text) || storage.is_output(&path, &text) {
         return None;
     }
     // These refer to other files, and need not mention Kafka themselves.

@@ -111,6 +111,18 @@ pub fn with_unread(scenario: &str, unread: &[Unread], values: UnreadValues) -> S
     with_comments(scenario, &lines)
 }
 
+/// Returns the scenario of a `stored` campaign that resumes. If it has no unread parts, it gets those that this build has
+/// found in `current`, since its results rest on assumed values too.
+pub fn with_unread_of(stored: &super::spec::Spec, current: &super::spec::Spec) -> String {
+    let mut lines = String::new();
+    if unread(stored).is_empty() {
+        for part in unread(current) {
+            lines += &format!("{UNREAD_AS_IMPORTED}{}\n", serde_json::json!(part));
+        }
+    }
+    with_comments(&stored.scenario, &lines)
+}
+
 /// Adds comment lines to a campaign's scenario, after the line with its options.
 pub(super) fn with_comments(scenario: &str, lines: &str) -> String {
     let (options, rest) =

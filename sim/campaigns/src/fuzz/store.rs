@@ -6,6 +6,7 @@
 //! failures/17.flt    the replay file of seed 17
 //! command.json       the options of the last invocation, written by the command line
 //! cluster.txt        the origin of the cluster, written by the command line
+//! inputs.json        the digests of the files behind the scenario, written by the command line
 //! reruns/fixes.json  a finished stage of the reruns that explain the failures, written by the command line
 //! resumed-by.txt     the first build that added results although another one started the campaign
 //! index.html         the HTML report

@@ -19,6 +19,7 @@ use faultline_scenario::extras::kafka_code;
 use faultline_scenario::schedule::Schedule;
 
 use super::fuzz::args::Outputs;
+use super::fuzz::inputs::Inputs;
 use super::fuzz::origin::Origin;
 use super::fuzz::repeat::Repeat;
 use super::fuzz::resume::{Request, scenario_file};
@@ -72,6 +73,7 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
         shards.iter().try_for_each(|shard| check_metrics(shard, &limits))?;
     }
     let origin = Origin::load(shards.iter().next().map_or(out, |shard| &shard.folder), &base)?;
+    let inputs = common_inputs(&shards)?;
     shards.write(out)?;
     let notice = if builds::is_early_release(&spec.build) {
         Some("the shards' build did not store their command, so commands name their stored scenario".to_owned())
@@ -80,10 +82,17 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     } else {
         None
     };
-    let request = Request { spec, origin, repeat, notice };
+    let request = Request { spec, origin, repeat, notice, inputs };
     let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
     let ran = triage(&mut session, &request.spec, limits);
     session.finish(ran, &args.outputs, &request.spec, &unchecked(&base, request.spec.configuration))
+}
+
+/// Returns the inputs that every shard has read, with which the merged campaign can resume.
+fn common_inputs(shards: &Shards) -> Result<Option<Inputs>, Failure> {
+    let mut all = shards.iter().map(|shard| Inputs::load(&shard.folder)).collect::<Result<Vec<_>, _>>()?;
+    all.dedup();
+    Ok(if all.len() == 1 { all.remove(0) } else { None })
 }
 
 /// Runs the seeds again that fail under other gates than those of their shard, for their replay files and causes.

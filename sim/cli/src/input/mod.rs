@@ -1,14 +1,13 @@
 //! Reads scenarios and other files that were named on the command line.
 
+pub(crate) mod disk;
+pub(crate) mod own_output;
 pub(crate) mod render;
 pub(crate) mod replay_file;
 pub(crate) mod scripts;
 
-use std::collections::BTreeMap;
 use std::fmt::Display;
-use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
 use faultline_import::{HEAD, Import, Remark, Storage};
 use faultline_record::base;
@@ -21,7 +20,6 @@ use faultline_scenario::{Scenario, ScenarioError};
 use self::render::{chart, kustomize};
 use super::Failure;
 use crate::options::invocation::Invocation;
-use crate::output::collisions::{Reading, note_imported};
 
 /// File name that means standard input.
 pub(super) const STANDARD_INPUT: &str = "-";
@@ -159,8 +157,7 @@ impl Storage for Disk<'_> {
     }
 
     fn list(&self, dir: &Path) -> Result<Vec<PathBuf>, String> {
-        let entries = dir.read_dir().map_err(|error| format!("{}: {error}", dir.display()))?;
-        Ok(entries.filter_map(|entry| Some(entry.ok()?.path())).collect())
+        disk::list(dir).map_err(|error| format!("{}: {error}", dir.display()))
     }
 
     fn read(&self, path: &Path) -> Result<String, String> {
@@ -168,15 +165,23 @@ impl Storage for Disk<'_> {
     }
 
     fn read_properties(&self, path: &Path) -> Result<String, String> {
-        text(path, encoding::decode_properties).inspect(|text| note_imported(path, text, Reading::Import))
+        text(path, encoding::decode_properties)
     }
 
     fn head(&self, path: &Path) -> Result<String, String> {
-        head(path).inspect(|text| note_imported(path, text, Reading::Search))
+        head(path)
     }
 
     fn read_configuration(&self, path: &Path) -> Result<String, String> {
         read_searched(path)
+    }
+
+    fn is_output(&self, path: &Path, text: &str) -> bool {
+        own_output::is_filled_output(path, text)
+    }
+
+    fn note_unrelated(&self, path: &Path) {
+        disk::note_unrelated(path);
     }
 
     fn is_link(&self, path: &Path) -> bool {
@@ -206,7 +211,7 @@ impl Storage for Disk<'_> {
 
 /// Reads a file that an import uses.
 pub(super) fn read_imported(path: &Path) -> Result<String, String> {
-    text(path, encoding::decode).inspect(|text| note_imported(path, text, Reading::Import))
+    text(path, encoding::decode)
 }
 
 /// Reads a file that a search has come across.
@@ -214,14 +219,12 @@ pub(super) fn read_searched(path: &Path) -> Result<String, String> {
     if path.metadata().is_ok_and(|metadata| metadata.len() > MAX_CONFIGURATION) {
         return Err(format!("{}: a search reads no file above {} MB", path.display(), MAX_CONFIGURATION >> 20));
     }
-    text(path, encoding::decode_properties).inspect(|text| note_imported(path, text, Reading::Search))
+    text(path, encoding::decode_properties)
 }
 
 fn head(path: &Path) -> Result<String, String> {
     let bad = |why: &dyn Display| format!("{}: {why}", path.display());
-    let mut bytes = Vec::new();
-    let file = std::fs::File::open(path).map_err(|error| bad(&error))?;
-    file.take(HEAD as u64).read_to_end(&mut bytes).map_err(|error| bad(&error))?;
+    let bytes = disk::head(path).map_err(|error| bad(&error))?;
     if bytes.len() < HEAD {
         return decoded(path, &bytes, encoding::decode_properties);
     }
@@ -232,8 +235,7 @@ fn head(path: &Path) -> Result<String, String> {
 
 fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) -> Result<String, String> {
     let bad = |why: &dyn Display| format!("{}: {why}", path.display());
-    let bytes = if path != Path::new(STANDARD_INPUT) && path.is_file() { std::fs::read(path) } else { stream(path) };
-    let bytes = bytes.map_err(|error| bad(&error))?;
+    let bytes = disk::read(path).map_err(|error| bad(&error))?;
     tracing::debug!(path = %path.display(), bytes = bytes.len(), "read a file");
     decoded(path, &bytes, decode)
 }
@@ -251,26 +253,6 @@ fn decoded(
         )));
     }
     decode(bytes).map_err(|error| bad(&error))
-}
-
-/// Returns all of standard input or of a pipe, such as `<(kafka-topics --describe)`. It is cached, since it can be read
-/// only once.
-fn stream(path: &Path) -> std::io::Result<Vec<u8>> {
-    static READ: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
-    let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(bytes) = read.get(path) {
-        return Ok(bytes.clone());
-    }
-    let mut bytes = Vec::new();
-    if path == Path::new(STANDARD_INPUT) {
-        // The shell may have opened a file for it.
-        ledger::add_input(Path::new("/dev/stdin")).map_err(std::io::Error::other)?;
-        std::io::stdin().read_to_end(&mut bytes)?;
-    } else {
-        bytes = std::fs::read(path)?;
-    }
-    read.insert(path.to_owned(), bytes.clone());
-    Ok(bytes)
 }
 
 /// Joins errors into one failure, one per line.

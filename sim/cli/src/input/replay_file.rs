@@ -17,7 +17,8 @@ fn is_campaign(path: &Path) -> bool {
 /// Returns whether an argument names a replay file.
 pub(crate) fn is_replay(named: &str) -> bool {
     // A pipe can be read only once, so only its name can identify it.
-    let has_magic = || Path::new(named).is_file() && std::fs::read(named).is_ok_and(|bytes| file::is_replay(&bytes));
+    let has_magic =
+        || Path::new(named).is_file() && input::disk::head(Path::new(named)).is_ok_and(|bytes| file::is_replay(&bytes));
     named.ends_with(".flt") || has_magic()
 }
 

@@ -53,6 +53,10 @@ impl KafkaJars {
         check_flags(invocation)?;
 
         let jars = Jars::find(&Vec::from_iter(paths.iter().map(PathBuf::from))).map_err(|error| bad_set_up(&error))?;
+        for entry in &jars.class_path {
+            crate::input::disk::note_read_by_tool(entry);
+        }
+        faultline_record::writer::ledger::check()?;
         GivenJars { paths, version: jars.version.clone(), patches: jars.patches.clone() }.declare();
         Ok(Self { jars: Some(jars), hosting: OnceLock::new() })
     }

@@ -58,6 +58,14 @@ impl RepeatCommand {
         self
     }
 
+    /// Returns each option with its values, in an order that does not depend on the build. The repetitions of an option
+    /// keep their order, since the last may win.
+    pub(crate) fn sorted_options(&self) -> Vec<Vec<String>> {
+        let mut options: Vec<_> = self.0.chunk_by(|_, next| !next.starts_with("--")).map(<[_]>::to_vec).collect();
+        options.sort_by(|one, other| one[0].cmp(&other[0]));
+        options
+    }
+
     /// Returns another subcommand for the same run, without the CI gates.
     pub(crate) fn as_command(&self, name: &str) -> Self {
         let (words, _) = self.split_gates();

@@ -1,22 +1,16 @@
-//! Tells the writer's [`ledger`] which files a command will write, and which of the files that it reads are inputs.
+//! Tells the writer's [`ledger`] which files a command will write.
 
 use std::path::{Path, PathBuf};
 
 use clap::{ArgMatches, Command};
-use faultline_record::base;
 use faultline_record::writer::ledger::{self, Collision};
 
 use crate::Failure;
+use crate::input::own_output::{self, CAMPAIGN_FILES};
 
 /// Ids of the options that name an output. `sim/tests/cli/outputs.rs` fails for a path option that it does not know.
 const OUTPUTS: [&str; 10] =
     ["addresses", "history", "journal", "json", "junit", "out", "output", "page", "record", "result"];
-/// The files in a campaign's directory that hold its state.
-const CAMPAIGN_FILES: [&str; 4] = ["campaign.json", "command.json", "corpus.json", "results.jsonl"];
-/// Extensions of configuration files, which a search scans for deciding settings.
-const CONFIGURATION: [&str; 8] = ["cfg", "conf", "env", "ini", "properties", "tf", "yaml", "yml"];
-/// Extensions that reports usually get.
-const REPORTS: [&str; 8] = ["csv", "html", "json", "jsonl", "log", "md", "txt", "xml"];
 
 impl From<Collision> for Failure {
     fn from(collision: Collision) -> Self {
@@ -45,6 +39,9 @@ pub(crate) fn declare_outputs(command: &Command, matches: &ArgMatches) -> Result
                     }
                 }
                 "directories" if is_campaign => add_shard(path, matches)?,
+                "plan_dir" => own_output::set_plan_directory(Some(path)),
+                // `sim shrink` keeps a copy of the file that it replaces.
+                "out" if command.get_name() == "shrink" && is_shrunk_file(path, matches) => {}
                 // `sim bridge check` takes its history as an operand.
                 _ if OUTPUTS.contains(&id) && !option.is_positional() => {
                     crate::options::project::refuse_as_output(path)?;
@@ -55,6 +52,10 @@ pub(crate) fn declare_outputs(command: &Command, matches: &ArgMatches) -> Result
         }
     }
     Ok(())
+}
+
+fn is_shrunk_file(path: &Path, matches: &ArgMatches) -> bool {
+    matches.get_one::<PathBuf>("file").is_some_and(|file| ledger::is_same_file(file, path))
 }
 
 /// Records the files that `sim merge` reads from a shard.
@@ -71,31 +72,4 @@ fn add_shard(directory: &Path, matches: &ArgMatches) -> Result<(), Failure> {
         ledger::note_input(&replay.path());
     }
     Ok(ledger::check()?)
-}
-
-/// The reason why an importer has read a file.
-#[derive(Clone, Copy)]
-pub(crate) enum Reading {
-    /// To classify a file of a directory or a pattern.
-    Search,
-    /// To import it, or a file that refers to it.
-    Import,
-}
-
-/// Records a file that an importer has read, unless it is unrelated. `--cluster .` also reads the outputs of the
-/// previous invocation, and the next one must be able to replace them.
-pub(crate) fn note_imported(path: &Path, text: &str, reading: Reading) {
-    if base::of_scenario_file(text).is_some() {
-        return;
-    }
-    let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-    let is_input_by_name = match reading {
-        Reading::Search => CONFIGURATION.contains(&extension),
-        Reading::Import => !REPORTS.contains(&extension),
-    };
-    let is_imported =
-        || matches!(reading, Reading::Import) && faultline_import::kind(&path.to_string_lossy(), text).is_some();
-    if is_input_by_name || is_imported() {
-        ledger::note_input(path);
-    }
 }

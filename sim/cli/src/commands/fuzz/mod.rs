@@ -1,6 +1,9 @@
 //! `sim fuzz`: runs many generated fault schedules and reports the failures.
 
 pub(crate) mod args;
+#[cfg(unix)]
+mod file_times;
+pub(super) mod inputs;
 pub(super) mod origin;
 mod progress;
 pub(super) mod repeat;
@@ -242,7 +245,7 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates, invocation: &Invo
     };
     check_shard(&spec)?;
     let origin = Origin::of(&spec, args.scenario(), &args.cluster, invocation)?;
-    Ok(Request { origin, repeat: Repeat::new(args, &spec, &implied, invocation), spec, notice })
+    Ok(Request { origin, repeat: Repeat::new(args, &spec, &implied, invocation), spec, notice, inputs: None })
 }
 
 /// Gives the unread settings their favourable values, as the audit does, so that a failure holds whatever they are.

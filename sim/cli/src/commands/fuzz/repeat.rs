@@ -99,8 +99,18 @@ impl Repeat {
         again.set_gates(gates);
     }
 
+    /// Returns whether both ask for the same campaign. Gates may differ, and so may the flags that a resumed campaign
+    /// implies, whose effects are in its specification.
+    pub(super) fn is_same_campaign(&self, other: &Self) -> bool {
+        let options = |template: &Self| {
+            let (Self::Campaign { again, .. } | Self::Run(again)) = template.without_gates();
+            again.without(GENERATE).without("--steady").sorted_options()
+        };
+        options(self) == options(other)
+    }
+
     /// Returns the template without its CI gates.
-    pub(super) fn without_gates(&self) -> Self {
+    fn without_gates(&self) -> Self {
         let mut template = self.clone();
         template.set_gates(Vec::new());
         template

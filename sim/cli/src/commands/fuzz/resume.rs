@@ -1,22 +1,26 @@
 //! Decides whether a command resumes a stored campaign although its scenario differs from the stored one.
 //!
-//! A built-in scenario may change between builds, and the campaign then continues with the stored one. Any difference
-//! that could come from the user's flags or files means another campaign.
+//! A built-in scenario or an importer may change between builds, and the campaign then continues with the stored
+//! scenario. Any difference that could come from the user's flags or files means another campaign.
 
 use std::path::{Path, PathBuf};
 
-use faultline_campaigns::fuzz::own::Options;
+use faultline_campaigns::fuzz::own::{self, Options};
 use faultline_campaigns::fuzz::spec::Spec;
-use faultline_campaigns::fuzz::store::{StoreError, read_spec, write_atomically};
+use faultline_campaigns::fuzz::store::{StoreError, read_if_present, read_spec, write_atomically};
+use faultline_import::escape_controls;
 use faultline_report::diff;
 use faultline_report::recording::builds;
 use faultline_report::text::command::quoted;
-use faultline_scenario::extras::kafka_code;
+use faultline_scenario::extras::{kafka_code, set_supervision};
+use faultline_scenario::not_simulated::first_few;
+use faultline_scenario::supervisor::Supervision;
 use faultline_scenario::swarm::Configuration;
 use faultline_scenario::wan::CUT_AT;
 use faultline_scenario::{Scenario, library};
 use faultline_types::time::Span;
 
+use super::inputs::Inputs;
 use super::origin::Origin;
 use super::repeat::Repeat;
 use crate::options::changes::Changes;
@@ -28,6 +32,9 @@ use crate::{Failure, output};
 /// length.
 const FORMER_DURATION: (&str, Span) = ("wan-cut-two-controllers", Span::from_secs(300));
 
+/// The commits of the releases that stored their command, and imported no supervisor's timers.
+const WITHOUT_TIMERS: [&str; 3] = ["83fc46e", "f5854cf", "24b1483"];
+
 /// A campaign and the command that asks for it.
 pub(crate) struct Request {
     pub spec: Spec,
@@ -35,10 +42,12 @@ pub(crate) struct Request {
     pub repeat: Repeat,
     /// The reason why printed commands must name the stored scenario, if they must.
     pub notice: Option<String>,
+    /// The digests to store with the campaign.
+    pub inputs: Option<Inputs>,
 }
 
 impl Request {
-    /// Takes the scenario stored in `directory` if only the built-in scenario `named` has changed since.
+    /// Takes the scenario stored in `directory` if the command and the user's files are unchanged.
     pub(crate) fn resume(
         &mut self,
         directory: Option<&Path>,
@@ -47,9 +56,12 @@ impl Request {
         changes: &Changes,
         invocation: &Invocation,
     ) -> Result<(), Failure> {
-        let has_files = cluster.has_files(invocation) || !cluster.cluster.is_empty();
-        let is_built_in = !has_files && named.is_none_or(|name| library::find(name).is_ok());
-        let Some(directory) = directory.filter(|directory| is_built_in && directory.is_dir()) else { return Ok(()) };
+        let Some(directory) = directory else { return Ok(()) };
+        let inputs = Inputs::current();
+        self.inputs = Some(inputs.clone());
+        if !directory.is_dir() {
+            return Ok(());
+        }
         let Some(stored) = self.stored_with_other_scenario(directory)? else { return Ok(()) };
         let old = stored.base().map_err(Failure::Input)?;
         let new = self.spec.base().map_err(Failure::Input)?;
@@ -58,27 +70,44 @@ impl Request {
             return Ok(());
         }
 
-        let is_same_command =
-            Repeat::load(directory)?.is_some_and(|repeat| repeat.without_gates() == self.repeat.without_gates());
-        // The command may be missing or spelt differently, so also compare everything that flags can change.
-        let has_no_overrides = builds::is_early_release(&stored.build) && !cluster.is_given(invocation);
-        let has_former_duration =
-            changes.duration.is_none() && (old.name.as_str(), old.phases.faults) == FORMER_DURATION;
-        let has_same_flags = stored.build != self.spec.build
-            && (old.phases.faults == new.phases.faults || has_former_duration)
-            && have_same_changes(&old, &new, stored.configuration)
-            && (has_no_overrides || old.setting_values() == new.setting_values());
-        if is_same_command || has_same_flags {
-            let notice = format!(
-                "{} resumes with its stored scenario, which differs from this build's `{}` ({})",
-                directory.display(),
-                stored.name,
-                diff::changes(&old, &new).join("; ")
-            );
-            output::print_stderr(&notice);
-            self.notice = Some(notice);
-            self.spec.scenario = stored.scenario;
+        let is_same_command = Repeat::load(directory)?.is_some_and(|repeat| repeat.is_same_campaign(&self.repeat));
+        let has_files = cluster.has_files(invocation) || !cluster.cluster.is_empty();
+        let has_own_base = cluster.onto.on.as_deref().is_some_and(|name| library::find(name).is_err());
+        let is_built_in = !has_files && !has_own_base && named.is_none_or(|name| library::find(name).is_ok());
+        let compared_with = if is_built_in {
+            // The command may be missing or spelt differently, so also compare everything that flags can change.
+            let has_no_overrides = builds::is_early_release(&stored.build) && !cluster.is_given(invocation);
+            let has_former_duration =
+                changes.duration.is_none() && (old.name.as_str(), old.phases.faults) == FORMER_DURATION;
+            let has_same_flags = stored.build != self.spec.build
+                && (old.phases.faults == new.phases.faults || has_former_duration)
+                && have_same_changes(&old, &new, stored.configuration)
+                && (has_no_overrides || old.setting_values() == new.setting_values());
+            if !is_same_command && !has_same_flags {
+                return Ok(());
+            }
+            format!("this build's `{}`", stored.name)
+        } else if !is_same_command {
+            return Ok(());
+        } else if are_unchanged(&inputs, directory)? {
+            "this build's reading of the unchanged files".to_owned()
+        } else if has_files && Inputs::load(directory)?.is_none() && lacks_only_timers(&stored, &old, &new) {
+            "the files in the supervisor's timers, which its build did not import".to_owned()
+        } else {
+            return Ok(());
+        };
+
+        let differences = diff::changes(&old, &new).join("; ");
+        let mut notice = format!(
+            "{} resumes with its stored scenario, which differs from {compared_with} ({differences})",
+            directory.display()
+        );
+        if !is_built_in {
+            notice += "; use a new `--out` to test the files as this build reads them";
         }
+        output::print_stderr(&notice);
+        self.notice = Some(notice);
+        self.spec.scenario = own::with_unread_of(&stored, &self.spec);
         Ok(())
     }
 
@@ -92,11 +121,19 @@ impl Request {
         }))
     }
 
-    /// Adds to the refusal of another build's directory how to resume it. That build may have read the user's
-    /// unchanged files differently, in which case no flag gives the stored scenario.
+    /// Adds to a refusal which files have changed. Unless they have, it adds how to resume another build's directory,
+    /// since that build may have read them differently and no flag then gives the stored scenario.
     pub(super) fn explain_refusal(&self, error: &StoreError, directory: &Path) -> Result<String, Failure> {
-        let stored = self.stored_with_other_scenario(directory)?.filter(|stored| stored.build != self.spec.build);
-        let Some(stored) = stored else { return Ok(error.to_string()) };
+        let Some(stored) = self.stored_with_other_scenario(directory)? else { return Ok(error.to_string()) };
+        if let (Some(stored), Some(current)) = (Inputs::load(directory)?, &self.inputs) {
+            let changed = stored.changed_in(current);
+            if !changed.is_empty() {
+                return Ok(format!("{error}\n  changed since it ran: {}", escape_controls(&first_few(&changed))));
+            }
+        }
+        if stored.build == self.spec.build {
+            return Ok(error.to_string());
+        }
         let changes =
             diff::changes(&stored.base().map_err(Failure::Input)?, &self.spec.base().map_err(Failure::Input)?);
         let mut command = match export_scenario(&stored, directory, Vec::new())? {
@@ -113,6 +150,37 @@ impl Request {
             command.with(&flags)
         ))
     }
+}
+
+/// Returns whether there is proof that the inputs are those of the campaign in `directory`.
+fn are_unchanged(current: &Inputs, directory: &Path) -> Result<bool, Failure> {
+    let stored = Inputs::load(directory)?.unwrap_or_default();
+    // Nothing proves an input that has left no trace.
+    if *current == Inputs::default() {
+        return Ok(false);
+    }
+    if !stored.changed_in(current).is_empty() {
+        return Ok(false);
+    }
+    // Earlier releases stored no digests, and this build may read a file that the campaign's build did not.
+    let unknown = current.missing_from(&stored);
+    #[cfg(unix)]
+    if super::file_times::are_unchanged(directory, &unknown, &crate::input::disk::reads().directories) {
+        return Ok(true);
+    }
+    Ok(unknown.is_empty())
+}
+
+/// Returns whether the files still give the stored scenario in everything that its release could import. That release
+/// would resume it too, and would have run the same cases whatever the timers were.
+fn lacks_only_timers(stored: &Spec, old: &Scenario, new: &Scenario) -> bool {
+    let without_timers = new.try_in_each_cluster(|scenario| {
+        set_supervision(&mut scenario.cluster.kafka, Supervision::default());
+        Ok::<(), std::convert::Infallible>(())
+    });
+    let Ok(without_timers) = without_timers;
+    WITHOUT_TIMERS.iter().any(|commit| stored.build.contains(&format!("({commit}")))
+        && Scenario { description: old.description.clone(), ..without_timers } == *old
 }
 
 /// Returns whether the scenarios agree in what `--defect`, `--topics`, `--partitions`, `--rate`,
@@ -143,6 +211,9 @@ pub(crate) fn scenario_file(directory: &Path) -> PathBuf {
 /// Writes the campaign's scenario to [`scenario_file`], and returns the command template that names it.
 pub(super) fn export_scenario(spec: &Spec, directory: &Path, gates: Vec<String>) -> Result<Repeat, Failure> {
     let file = scenario_file(directory);
-    write_atomically(&file, spec.scenario.as_bytes())?;
+    // The command may have named this file, which is then an input.
+    if read_if_present(&file)?.is_none_or(|old| old != spec.scenario.as_bytes()) {
+        write_atomically(&file, spec.scenario.as_bytes())?;
+    }
     Ok(Repeat::of_file(spec, &file, gates))
 }

@@ -155,7 +155,7 @@ pub(crate) fn pace_notice(options: Options, gates: &Gates, scenario: &Scenario) 
 /// Returns the options of a scenario file that a campaign has exported.
 fn exported_options(file: Option<&str>) -> Result<(Options, GivenSettings), Failure> {
     let Some(file) = file.filter(|file| Path::new(file).is_file()) else { return Ok(Default::default()) };
-    let text = std::fs::read(file).map_err(|error| Failure::Input(format!("{file}: {error}")))?;
+    let text = crate::input::disk::read(Path::new(file)).map_err(|error| Failure::Input(format!("{file}: {error}")))?;
     let text = String::from_utf8_lossy(&text);
     let options = Options::read(&text).map_err(|why| Failure::Input(format!("{file}:1: {why}")))?;
     Ok((options, GivenSettings::read(&text).map_err(|why| Failure::Input(format!("{file}: {why}")))?))

@@ -13,6 +13,7 @@ use faultline_gateway::security::{Security, random_id};
 use tempfile::TempDir;
 
 use crate::Failure;
+use crate::input::own_output::CREDENTIALS_MARKER;
 
 const HEADING: &str = "Security";
 const DEFAULT_USER: &str = "faultline";
@@ -83,18 +84,16 @@ impl SecurityArgs {
     }
 
     fn directory(&self) -> io::Result<(PathBuf, Option<TempDir>)> {
-        /// Marks a directory whose files may be replaced. Any other might hold a real `client.key`.
-        const MARKER: &str = ".faultline";
         let Some(path) = &self.credentials else {
             let temporary = TempDir::with_prefix("faultline-")?;
             return Ok((temporary.path().to_owned(), Some(temporary)));
         };
         let claim = || {
             fs::create_dir_all(path)?;
-            if !path.join(MARKER).exists() && fs::read_dir(path)?.next().is_some() {
+            if !path.join(CREDENTIALS_MARKER).exists() && fs::read_dir(path)?.next().is_some() {
                 return Err(io::Error::other("it holds other files; name a new or empty directory"));
             }
-            fs::write(path.join(MARKER), "")?;
+            fs::write(path.join(CREDENTIALS_MARKER), "")?;
             Ok((std::path::absolute(path)?, None))
         };
         claim().map_err(|error| io::Error::other(format!("{}: {error}", path.display())))

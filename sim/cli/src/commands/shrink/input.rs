@@ -18,6 +18,7 @@ use faultline_scenario::fault::Fault;
 use faultline_scenario::{Scenario, Seeds, library};
 
 use super::ShrinkArgs;
+use super::files::Destination;
 use crate::Failure;
 use crate::commands::replay::confirm;
 use crate::input::{self, replay_file};
@@ -123,8 +124,8 @@ impl ShrinkInput {
         paragraph(heading, &self.adjustments) + &paragraph("Real hosts need these changes:", &self.substitutes)
     }
 
-    /// Returns the path of the output replay file.
-    pub(super) fn out(&self, args: &ShrinkArgs) -> Result<PathBuf, Failure> {
+    /// Returns the files to write.
+    pub(super) fn out(&self, args: &ShrinkArgs) -> Result<Destination, Failure> {
         // A run on Kafka's code has a file of its own, and must not replace the model's result.
         let hosted =
             self.file.as_ref().filter(|file| is_hosted(&file.record.scenario)).map(|file| PathBuf::from(&file.path));
@@ -141,8 +142,9 @@ impl ShrinkInput {
         if args.out.is_none() {
             ledger::add_output("the result", &out)?;
         }
-        ledger::add_output("the shrunk scenario", &out.with_extension("yaml"))?;
-        super::files::check_replaceable(&out)?;
+        let out = Destination::new(&out, args.out.as_ref().and(args.file.as_deref()))?;
+        ledger::add_output("the shrunk scenario", &out.scenario)?;
+        out.check_replaceable()?;
         Ok(out)
     }
 

@@ -28,6 +28,7 @@ use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
 use faultline_validation::bridge::own_cluster::Sought;
 
+use self::files::{Destination, Written};
 use self::input::ShrinkInput;
 use self::progress::Progress;
 use self::real_hosts::Move;
@@ -64,6 +65,7 @@ pub struct ShrinkArgs {
     #[arg(long)]
     pub any_cause: bool,
     /// Output replay file. The scenario is written next to it as `*.yaml`. Default: `*.min.flt` next to the input file.
+    /// If you name the input file, its original is kept as `*.orig.flt`.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Stop after this much time. If the limit is reached, the result depends on the machine's speed, and the output
@@ -184,7 +186,7 @@ pub(crate) fn shrink(args: &ShrinkArgs, options: &ShrinkOptions, invocation: &In
         }
         return Err(Failure::Input("the budget ran out during the first run; raise --budget".to_owned()));
     };
-    let (files, last) = files::write(&given, &shrunk, &gate, &out)?;
+    let Written { files, original, run: last } = files::write(&given, &shrunk, &gate, &out)?;
     let smallest = plan(&shrunk.case);
     let mut cause = last.cause();
     cause.iter_mut().for_each(label_advice);
@@ -203,8 +205,19 @@ pub(crate) fn shrink(args: &ShrinkArgs, options: &ShrinkOptions, invocation: &In
     };
     let mut stdout = output::stdout();
     match args.format {
-        Format::Text => write!(stdout, "{}", shrink_report.text())?,
-        Format::Json => writeln!(stdout, "{}", shrink_report.json(comparison.as_ref()))?,
+        Format::Text => {
+            write!(stdout, "{}", shrink_report.text())?;
+            if let Some(original) = &original {
+                writeln!(stdout, "\nThe original of {} is kept as {}.", files.record.display(), original.display())?;
+            }
+        }
+        Format::Json => {
+            let mut json = shrink_report.json(comparison.as_ref());
+            if let Some(original) = &original {
+                json["original"] = original.display().to_string().into();
+            }
+            writeln!(stdout, "{json}")?;
+        }
     }
     Ok(if is_interrupted { Exit::Interrupted } else { Exit::Clean })
 }
@@ -225,7 +238,7 @@ pub(crate) fn file(file: ReplayFile, limits: &Budget<'_>, out: &Path) -> Result<
     if (limits.over)() {
         return Ok(None);
     }
-    files::write(&given, &shrunk, &gate, out)?;
+    files::write(&given, &shrunk, &gate, &Destination::new(out, None)?)?;
     Ok(Some(shrunk))
 }
 

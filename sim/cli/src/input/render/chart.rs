@@ -154,6 +154,8 @@ fn render_chart<'a>(
     let command = format!("helm {}", quoted(&words));
     words.push("--skip-tests".to_owned());
 
+    // A template can read any file of its chart.
+    input::disk::note_read_by_tool(chart);
     let remotes = Remotes::of_chart(chart);
     if !is_offline {
         remotes.announce("Helm");

@@ -6,7 +6,7 @@ use faultline_report::text::command::quoted;
 
 use super::Error;
 use super::remote::Remotes;
-use crate::input::render;
+use crate::input::{disk, render};
 
 /// Returns the command line and its output.
 ///
@@ -14,6 +14,9 @@ use crate::input::render;
 /// A clause that says that neither program is installed, or why it failed or was not run.
 pub(crate) fn build(dir: &Path, is_offline: bool) -> Result<(String, String), String> {
     let remotes = Remotes::of_kustomization(dir);
+    for path in &remotes.local {
+        disk::note_read_by_tool(path);
+    }
     if is_offline {
         if let Some(remote) = remotes.found.first() {
             return Err(format!("--offline forbids fetching {remote}"));
@@ -30,7 +33,12 @@ pub(crate) fn build(dir: &Path, is_offline: bool) -> Result<(String, String), St
         let arguments = [verb.to_owned(), dir.display().to_string()];
         let command = format!("{program} {}", quoted(&arguments));
         return match render::run(program, &arguments, is_offline) {
-            Ok(text) => Ok((command, text)),
+            Ok(text) => {
+                if !remotes.found.is_empty() || !remotes.unreadable.is_empty() {
+                    disk::note_printed(&command, &text);
+                }
+                Ok((command, text))
+            }
             Err(Error::NotInstalled) => continue,
             Err(Error::Failed(why)) => Err(format!("`{command}` failed: {}", why.lines().last().unwrap_or_default())),
             Err(Error::Stopped(why)) => Err(format!("`{command}` {why}")),

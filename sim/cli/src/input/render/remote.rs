@@ -1,4 +1,5 @@
-//! Finds the addresses that Kustomize or Helm would fetch. Neither tool can list them, or be told not to.
+//! Finds the addresses that Kustomize or Helm would fetch, and the files that Kustomize would read. Neither tool can
+//! list them, or be told not to fetch.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -9,7 +10,7 @@ use faultline_import::escape_controls;
 use faultline_scenario::yaml::node::{self, Node};
 use flate2::read::GzDecoder;
 
-use crate::input::read_searched;
+use crate::input::{disk, read_searched};
 use crate::output;
 
 /// Names of a kustomization's file.
@@ -49,6 +50,8 @@ impl fmt::Display for Remote {
 #[derive(Default)]
 pub(crate) struct Remotes {
     pub found: BTreeSet<Remote>,
+    /// The files that a kustomization names, and the directory of one that could not be searched.
+    pub local: BTreeSet<PathBuf>,
     /// The errors of the files that could not be searched.
     pub unreadable: Vec<String>,
     /// The files and directories to search, each with whether its resources configure plugins.
@@ -101,14 +104,19 @@ impl Remotes {
     fn add_file(&mut self, file: &Path, is_plugin: bool) {
         match read_searched(file) {
             Ok(text) => self.add_yaml(file, &text, is_plugin),
-            Err(why) => self.unreadable.push(why),
+            Err(why) => self.add_unreadable(file, why),
         }
+    }
+
+    fn add_unreadable(&mut self, file: &Path, why: String) {
+        self.local.insert(file.with_file_name("."));
+        self.unreadable.push(why);
     }
 
     fn add_yaml(&mut self, file: &Path, text: &str, is_plugin: bool) {
         match node::documents(text) {
             Ok(documents) => documents.iter().for_each(|document| self.add_node(file, "", document, is_plugin)),
-            Err((at, why)) => self.unreadable.push(format!("{}:{}: {why}", file.display(), at.line)),
+            Err((at, why)) => self.add_unreadable(file, format!("{}:{}: {why}", file.display(), at.line)),
         }
     }
 
@@ -124,6 +132,10 @@ impl Remotes {
         }
 
         let Some(name) = node.scalar() else { return };
+        // Any field counts, so that one which a later Kustomize adds is covered. A generator's file may be `KEY=PATH`.
+        let keyed = name.split_once('=').filter(|_| field == "files").map_or(name, |(_, path)| path);
+        self.local.extend([name, keyed].map(|name| file.with_file_name(name)).into_iter().filter(|it| it.is_file()));
+
         let remote =
             |address: &str| Remote { place: format!("{}:{}", file.display(), node.at.line), address: address.into() };
         let names_plugin = PLUGINS.contains(&field);
@@ -137,8 +149,6 @@ impl Remotes {
                 self.pending.push((file.with_file_name(name), is_plugin || names_plugin));
             }
         } else if FILES.split(' ').any(|it| it == field) {
-            // A generator's file may be `KEY=PATH`.
-            let keyed = name.split_once('=').filter(|_| field == "files").map_or(name, |(_, path)| path);
             self.found.extend([name, keyed].into_iter().find(|path| is_url(path)).map(remote));
         }
     }
@@ -159,11 +169,11 @@ impl Remotes {
 
     fn add_chart(&mut self, chart: &Path) -> io::Result<()> {
         if chart.is_file() && chart.extension().is_some_and(|it| it == "tgz") {
-            return self.add_archive(chart, &std::fs::read(chart)?);
+            return self.add_archive(chart, &disk::read(chart)?);
         }
         let schema = chart.join("values.schema.json");
         if schema.is_file() {
-            self.add_schema(&schema, &serde_json::from_slice(&std::fs::read(&schema)?)?, None);
+            self.add_schema(&schema, &serde_json::from_slice(&disk::read(&schema)?)?, None);
         }
         let subcharts = chart.join("charts");
         if subcharts.is_dir() {

@@ -106,8 +106,7 @@ fn misnamed(dir: &Path) -> Option<PathBuf> {
 fn is_misnamed(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
     let Some(extension) = name.trim_start_matches('.').strip_prefix("faultline.") else { return false };
-    // The ledger must not take the file for an input, since it may be this command's report.
-    let text = || std::fs::read_to_string(path).unwrap_or_default();
+    let text = || String::from_utf8_lossy(&input::disk::read(path).unwrap_or_default()).into_owned();
     match extension {
         "yaml" | "yml" => kind(path) == Kind::Project,
         _ if !path.metadata().is_ok_and(|file| file.is_file() && file.len() <= MAX_PROJECT_BYTES) => false,

@@ -106,6 +106,9 @@ impl Session {
                 }
                 repeat.save(dir)?;
                 request.origin.save(dir)?;
+                if let Some(inputs) = &request.inputs {
+                    inputs.save(dir)?;
+                }
                 if request.notice.is_some() {
                     repeat = resume::export_scenario(spec, dir, repeat.gates())?;
                 }
