@@ -152,7 +152,7 @@ fn a_release_without_digests_resumes_if_only_the_timers_that_it_lacked_differ() 
         sim_line(dir, &format!("{line} --out {out}"))
     };
 
-    assert_contains(&assert_ran(&resume("same", "24b1483")), &[RESUMED, "supervisor.brokers.platform: was unset"]);
+    assert_contains(&assert_ran(&resume("same", "24b1483")), &[RESUMED, "supervisor.brokers"]);
     // That release imported timers, so the files must have gained them.
     assert_refused(&resume("later", "5401bd1"), REFUSED);
     // The copy is younger than the edit.
@@ -160,10 +160,31 @@ fn a_release_without_digests_resumes_if_only_the_timers_that_it_lacked_differ() 
     assert_refused(&resume("edited", "24b1483"), REFUSED);
 }
 
+#[test]
+fn a_survey_without_digests_resumes_if_only_the_end_state_that_it_dropped_differs() {
+    let dir = project();
+    let dir = dir.path();
+    let survey = |out: &str| {
+        let line = format!("survey --cluster conf {LIGHT} --out {out} --fault");
+        command(dir).args(line.split(' ')).arg("pause broker1 at 1s for 1s").output().unwrap()
+    };
+    assert_ran(&survey("first"));
+    fs::remove_file(dir.join("first/inputs.json")).unwrap();
+    rewrite(&dir.join("first"), "5401bd1", |scenario| scenario.split_once("  at_end:").unwrap().0.to_owned());
+    for out in ["same", "edited"] {
+        copy(&dir.join("first"), &dir.join(out));
+    }
+
+    assert_contains(&assert_ran(&survey("same")), &[RESUMED, "expect.at_end.brokers: was unset, now 3"]);
+    write(dir, "conf/kafka.yaml", KAFKA.replace("replicas: 3", "replicas: 4"));
+    assert_refused(&survey("edited"), REFUSED);
+}
+
 #[cfg(unix)]
 #[test]
 fn a_release_without_digests_resumes_in_place_if_no_input_was_touched() {
-    let edits: [(&str, fn(&Path)); 6] = [
+    type Edit = fn(&Path);
+    let edits: [(&str, Edit); 6] = [
         ("none", |_| {}),
         ("an edit with the old time", |dir| {
             let path = dir.join("conf/kafka.yaml");

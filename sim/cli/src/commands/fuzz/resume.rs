@@ -35,6 +35,9 @@ const FORMER_DURATION: (&str, Span) = ("wan-cut-two-controllers", Span::from_sec
 /// The commits of the releases that stored their command, and imported no supervisor's timers.
 const WITHOUT_TIMERS: [&str; 3] = ["83fc46e", "f5854cf", "24b1483"];
 
+/// Most differences that a notice spells out.
+const MAX_DIFFERENCES: usize = 6;
+
 /// A campaign and the command that asks for it.
 pub(crate) struct Request {
     pub spec: Spec,
@@ -91,13 +94,18 @@ impl Request {
             return Ok(());
         } else if are_unchanged(&inputs, directory)? {
             "this build's reading of the unchanged files".to_owned()
-        } else if has_files && Inputs::load(directory)?.is_none() && lacks_only_timers(&stored, &old, &new) {
+        } else if !has_files || Inputs::load(directory)?.is_some() {
+            return Ok(());
+        } else if lacks_only_timers(&stored, &old, &new) {
             "the files in the supervisor's timers, which its build did not import".to_owned()
+        } else if named.is_none() && lacks_only_end_state(&old, &new) {
+            "this build's in the expected end state, which its build did not check".to_owned()
         } else {
             return Ok(());
         };
 
-        let differences = diff::changes(&old, &new).join("; ");
+        let differences = diff::changes(&old, &new);
+        let differences = if is_built_in { differences.join("; ") } else { summarise(&differences) };
         let mut notice = format!(
             "{} resumes with its stored scenario, which differs from {compared_with} ({differences})",
             directory.display()
@@ -174,13 +182,33 @@ fn are_unchanged(current: &Inputs, directory: &Path) -> Result<bool, Failure> {
 /// Returns whether the files still give the stored scenario in everything that its release could import. That release
 /// would resume it too, and would have run the same cases whatever the timers were.
 fn lacks_only_timers(stored: &Spec, old: &Scenario, new: &Scenario) -> bool {
-    let without_timers = new.try_in_each_cluster(|scenario| {
-        set_supervision(&mut scenario.cluster.kafka, Supervision::default());
-        Ok::<(), std::convert::Infallible>(())
-    });
-    let Ok(without_timers) = without_timers;
-    WITHOUT_TIMERS.iter().any(|commit| stored.build.contains(&format!("({commit}")))
-        && Scenario { description: old.description.clone(), ..without_timers } == *old
+    let without_timers =
+        new.in_each_cluster(|cluster| set_supervision(&mut cluster.cluster.kafka, Supervision::default()));
+    WITHOUT_TIMERS.iter().any(|commit| stored.build.contains(&format!("({commit}"))) && is_same(old, without_timers)
+}
+
+/// Returns whether `old` is the same import without its `at_end`, which release 5401bd1a dropped under `--fault` and
+/// `--cut`. An import derives that expectation from the cluster, so no edit of the files can change it alone.
+fn lacks_only_end_state(old: &Scenario, new: &Scenario) -> bool {
+    is_same(old, new.in_each_cluster(|cluster| cluster.expect.at_end.clear()))
+}
+
+fn is_same(old: &Scenario, new: Scenario) -> bool {
+    Scenario { description: old.description.clone(), ..new } == *old
+}
+
+/// Joins a few differences. Of many, it names only the parts of the scenario, such as `supervisor.brokers`.
+fn summarise(differences: &[String]) -> String {
+    if differences.len() <= MAX_DIFFERENCES {
+        return differences.join("; ");
+    }
+    let mut parts = Vec::new();
+    for difference in differences {
+        let key = difference.split(':').next().unwrap_or_default();
+        parts.push(Vec::from_iter(key.split('.').take(2)).join("."));
+    }
+    parts.dedup();
+    format!("{} differences in {}", differences.len(), parts.join(", "))
 }
 
 /// Returns whether the scenarios agree in what `--defect`, `--topics`, `--partitions`, `--rate`,
