@@ -2,6 +2,7 @@
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "these hosts run in real time")]
 
 mod histories;
+mod inventory;
 mod kraft;
 mod leftovers;
 mod main_path;
@@ -9,13 +10,14 @@ mod misbehaviour;
 mod observer;
 mod processes;
 mod recurrence;
+mod stand_ins;
 
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::common::{assert_contains, errors, skipped, test_dir, text};
+use crate::common::{assert_contains, assert_exit, errors, sim_line, skipped, test_dir, text};
 
 /// Seconds that a host waits for a heartbeat before it rolls back. Heartbeats are sent every 3 s.
 const LEASE: u64 = 8;
@@ -184,12 +186,23 @@ fn failed_preconditions_are_reported_before_any_fault() {
     let printed = run("10.77.0.1 40000 10.77.0.2 22");
     let parts = ["b: you are connected from 10.77.0.1, which these steps cut off: run from another host"];
     assert_contains(&printed, &parts);
+
+    // sudo drops the variable, so only the login shell has it.
+    assert_exit(&sim_line(lab.path(), "bridge plan lab.yaml --inventory hosts.yaml --out ."), 0);
+    let by_sudo = |connection: &str| {
+        let line = format!("env -u SSH_CONNECTION sh {}b.sh check; exit $?", lab.name);
+        output(Command::new("sh").args(["-c", &line]).env("SSH_CONNECTION", connection).current_dir(lab.path()))
+    };
+    assert_exit(&by_sudo("10.77.0.9 40000 10.77.0.2 22"), 0);
+    let refused = by_sudo("10.77.0.1 40000 10.77.0.2 22");
+    assert_exit(&refused, 1);
+    assert_contains(&errors(&refused), &["you are connected from 10.77.0.1"]);
 }
 
 #[test]
 fn a_cut_that_misses_its_target_is_not_silent() {
     let Some(lab) = Lab::new("adr", "{at: 0s, for: 100ms, fault: cut, from: one, to: two}") else { return };
-    let run = || crate::common::sim_line(lab.path(), "bridge run lab.yaml --inventory hosts.yaml");
+    let run = || sim_line(lab.path(), "bridge run lab.yaml --inventory hosts.yaml");
     assert!(crate::common::errors(&run()).contains("matched no packet"));
     // Only the receiver has a step.
     let hosts = std::fs::read_to_string(lab.path().join("hosts.yaml")).expect("it was written");

@@ -113,6 +113,13 @@ def carry_out(engine, name, b, script):
     until("paused", "paused")
     found.order("end 3")
     until("goes on", "running")
+    found.order("begin 3")
+    run(engine, "rename", name + "a", name + "renamed")
+    try:
+        found.order("end 3")
+    finally:
+        run(engine, "rename", name + "renamed", name + "a")
+    until("resumes although it was renamed during the pause", "running", 5)
     for step, fault in (4, "killed"), (5, "told to end"), (6, "killed after its grace"):
         found.order(f"begin {step}")
         until(fault, "exited")

@@ -8,7 +8,8 @@ use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_scenario::yaml::scalar;
 use faultline_types::id::{HostId, ProcessId};
-use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT};
+use faultline_types::kafka::config::LogDirs;
+use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT};
 
 use super::Engine;
 use crate::observe::setup::{self, BUILT_IN};
@@ -88,6 +89,27 @@ fn pods(scenario: &Scenario) -> String {
     out
 }
 
+/// Returns the value of a host's `disk`: a log directory of its broker, or else a placeholder that is marked as one.
+fn disk(scenario: &Scenario, host: HostId) -> String {
+    for id in scenario.cluster_ids() {
+        let scenario = scenario.seen_from(id);
+        for broker in scenario.cluster.kafka.brokers.iter().filter(|broker| broker.host == host) {
+            // The default only shows that the scenario does not have the property.
+            if broker.config.log_dirs == LogDirs::default() {
+                continue;
+            }
+            match broker.config.log_dirs.paths() {
+                [only] if only.starts_with('/') => return scalar(only),
+                [first, ..] if first.starts_with('/') => {
+                    return format!("{}    # the first of log.dirs", scalar(first));
+                }
+                _ => {}
+            }
+        }
+    }
+    "/data    # a placeholder".to_owned()
+}
+
 fn write_host(
     out: &mut String,
     scenario: &Scenario,
@@ -126,8 +148,11 @@ fn write_host(
     };
     writeln!(out, "  {name}:{rack}\n    {way}: {target}\n    address: {address}\n    interface: eth0")?;
     let port = |(server, listener): &(&Process, &Listener)| {
-        let is_broker = matches!(server.kind, ProcessKind::Broker { .. });
-        let (word, usual) = if is_broker { ("kafka", KAFKA_PORT) } else { ("kafka_controller", CONTROLLER_PORT) };
+        let (word, usual) = match server.kind {
+            ProcessKind::Broker { .. } => ("kafka", KAFKA_PORT),
+            ProcessKind::ZooKeeper { .. } => ("zookeeper", ZK_CLIENT_PORT),
+            _ => ("kafka_controller", CONTROLLER_PORT),
+        };
         (listener.port != usual.0).then_some((word, listener.port))
     };
     let ports: BTreeMap<_, _> = known.iter().filter_map(port).collect();
@@ -143,7 +168,7 @@ fn write_host(
     if servers.is_empty() {
         return Ok(());
     }
-    writeln!(out, "    disk: /data\n    processes:")?;
+    writeln!(out, "    disk: {}\n    processes:", disk(scenario, host))?;
     for server in servers {
         let name = scalar(&server.name);
         match over {

@@ -145,7 +145,7 @@ pub trait Desk {
     }
 }
 
-/// Executes a plan and then, whatever happens, rolls everything back and verifies that restarted processes run.
+/// Executes a plan and then, whatever happens, rolls everything back and verifies that its processes run.
 ///
 /// # Errors
 /// Everything that went wrong. Changes may remain on a host only after [`Trouble::Left`].
@@ -432,13 +432,20 @@ impl<'a> Hosts<'a> {
         let mut clean: Vec<usize> = Vec::new();
         for Answered { host, answer, .. } in self.ask("undo", LONG_RESPONSE_TIMEOUT) {
             let name = &self.hosts[host].real.name;
-            if answer.is_done { clean.push(host) } else { left.push(format!("{name}: {}", answer.lines.join("; "))) }
+            if answer.is_done {
+                clean.push(host);
+            } else {
+                let why = answer.lines.join("; ");
+                left.push(format!("{name}: the rollback failed: {why}. Repeat it with `sim bridge clean`"));
+            }
         }
         for Answered { host, answer, .. } in self.ask("left", RESPONSE_TIMEOUT) {
             let name = &self.hosts[host].real.name;
             match answer.lines.is_empty() {
                 true => self.hosts[host].is_rolled_back = clean.contains(&host),
-                false => left.push(format!("{name}: not rolled back: {}", answer.lines.join("; "))),
+                false => {
+                    left.push(format!("{name}: not rolled back: {}. Run `sim bridge clean`", answer.lines.join("; ")))
+                }
             }
         }
         left.extend(self.gone().into_iter().map(|gone| {

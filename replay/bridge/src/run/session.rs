@@ -110,7 +110,8 @@ fn listen(
     });
 }
 
-/// Parses a response such as `begin 3 0 LINE|LINE`: the command, its exit status and its output.
+/// Parses a response such as `begin 3 0 LINE|LINE`: the command, its exit status and its output. A bar within a line
+/// arrives as a unit separator.
 fn answer(line: &str) -> HostOutput {
     let mut words = line.splitn(4, ' ');
     let (Some(verb), Some(step), Some(Ok(status))) = (words.next(), words.next(), words.next().map(str::parse::<u8>))
@@ -118,7 +119,8 @@ fn answer(line: &str) -> HostOutput {
         return HostOutput::Remark(line.to_owned());
     };
     let order = if step == "-" { verb.to_owned() } else { format!("{verb} {step}") };
-    let lines = words.next().unwrap_or_default().split('|').filter(|line| !line.is_empty()).map(str::to_owned);
+    let lines = words.next().unwrap_or_default().split('|').filter(|line| !line.is_empty());
+    let lines = lines.map(|line| line.replace('\x1f', "|"));
     HostOutput::Answer(Answer { order, is_done: status == 0, lines: lines.collect() })
 }
 
@@ -193,6 +195,7 @@ fn responses_are_distinguished_from_other_output() {
     };
     let table = [
         ("begin 3 0 ", answered("begin 3", true, &[])),
+        ("verify - 1 run `a \x1f b`", answered("verify", false, &["run `a | b`"])),
         ("check - 1 no nft|no tc", answered("check", false, &["no nft", "no tc"])),
     ];
     for (line, expected) in table {

@@ -245,3 +245,36 @@ fn clean_retries_a_start_from_the_journal_of_an_earlier_release() {
     host.serve("clean.sh", &["undo"]);
     host.assert_recovers();
 }
+
+#[test]
+fn clean_resumes_a_process_that_an_earlier_release_has_paused() {
+    let host = Host::new(DAEMON);
+    let pause = "kill -STOP $(cat pid); mkdir -p run/a/still/zk1; : >run/a/still/zk1/1; echo : >run/a/script";
+    host.sh(pause);
+    host.serve("clean.sh", &["undo", "verify"]);
+    assert!(host.is_running());
+
+    // Without its pid file, only the operator can tell which process it is.
+    let pid = host.sh(&format!("{pause}; mv pid moved; cat moved"));
+    let verified = host.serve("clean.sh", &["undo"]).order("verify");
+    host.sh("mv moved pid; kill -CONT $(cat pid)");
+    let error = verified.unwrap_err();
+    assert!(error.contains("which is missing") && error.contains(&format!("`kill -CONT {}`", pid.trim())), "{error}");
+}
+
+#[test]
+fn a_record_from_another_boot_is_ignored() {
+    let host = Host::new(DAEMON);
+    let mut other = Command::new("sleep").arg("120").spawn().unwrap();
+    let id = other.id();
+    // The id and the start time both match, as they may for a service that starts with the machine.
+    let record = format!("echo {id} $(cut -d ' ' -f 22 /proc/{id}/stat) another-boot 0 >run/a/known/zk1/id");
+    host.sh(&format!("mkdir -p run/a/known/zk1 run/a/abandoned; : >run/a/abandoned/zk1; {record}"));
+
+    let _shell = host.serve("run.sh", &["arm", "begin 1"]);
+    let has_survived = other.try_wait().unwrap().is_none();
+    other.kill().unwrap();
+    other.wait().unwrap();
+    assert!(has_survived);
+    wait_until("the server is killed", || !host.is_running());
+}

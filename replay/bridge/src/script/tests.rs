@@ -21,6 +21,12 @@ const STUB_SCRIPT: &str = r#"#!/bin/sh
 here=${0%/*} name=${0##*/}
 echo "$name $*" >>"$here/told"
 case "$name $*" in
+    docker* | podman*) [ ! -e "$here/unavailable" ] || exit 1 ;;
+esac
+case "$name $*" in
+    *" pause "*) [ ! -e "$here/fails-after-pause" ] || : >"$here/unavailable" ;;
+esac
+case "$name $*" in
     "id -u") echo 0 ;;
     *"inspect --format {{.State.Status}}"*) cat "$here/status" ;;
     *"inspect --format {{.State.Pid}}"*) echo 4711 ;;
@@ -98,5 +104,16 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
         assert!(inside.iter().any(|line| line.ends_with(" nft -f -")), "{inside:?}");
         assert!(inside.iter().all(|line| line.starts_with("nsenter --net=/proc/4711/ns/net ")), "{inside:?}");
         assert!(!dir.join("run/kafka1.lon").exists() && !dir.join("run/kafka1.lon.lock").exists());
+
+        // An engine that does not answer has not shown that the container is gone.
+        fs::write(dir.join("fails-after-pause"), "").expect("there is room");
+        let text = script(&scenario.name, &plan.hosts[0]);
+        let answers = serve(&["sh"], dir, &text, &["arm", "begin 2", "end 2", "undo"]);
+        let advice = format!("resume it with `{engine} unpause kafka1.lon`");
+        assert!(answers[2].starts_with("end 2 1 ") && answers[2].contains(&advice), "{answers:?}");
+        assert!(answers[3].starts_with("undo - 1 "), "{answers:?}");
+        fs::remove_file(dir.join("unavailable")).expect("the stub wrote it");
+        assert_eq!(serve(&["sh"], dir, &text, &["undo"]), ["undo - 0"]);
+        assert_eq!(fs::read_to_string(dir.join("status")).expect("it was written"), "running\n");
     }
 }

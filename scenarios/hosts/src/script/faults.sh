@@ -73,78 +73,6 @@ find_route() { # STEP KIND PREFIX
     [ -z "$found" ] || net ip route del "$2" "$3" proto $PROTO metric "$1"
 }
 
-# -- Processes. `service NAME VERB` stands above: it knows how each is found.
-
-unit() { # UNIT VERB [SIGNAL]
-    case $2 in
-        alive) runs "$(unit "$1" pid)" ;;
-        signal)
-            # Told to stop it, its supervisor does not start it meanwhile, and ends it as the unit says.
-            case $3 in
-                TERM) ;;
-                *) systemctl kill --signal="$3" "$1" || return 1 ;;
-            esac
-            case $3 in TERM | KILL) systemctl stop --no-block "$1" ;; esac ;;
-        start) systemctl reset-failed "$1" 2>/dev/null; systemctl start --no-block "$1" ;;
-        launching) [ "$(systemctl show --property=ActiveState --value "$1")" = activating ] ;;
-        pid) systemctl show --property=MainPID --value "$1" ;;
-        can_count) grep -qw io /sys/fs/cgroup/cgroup.controllers 2>/dev/null ;;
-        count) systemctl set-property --runtime "$1" IOAccounting=yes ;;     # systemd gives it an io.max then
-        uncount)
-            counted=/run/systemd/system.control/$1.d/50-IOAccounting.conf
-            [ ! -e "$counted" ] || { rm -f "$counted" && systemctl daemon-reload; } || return 1
-            rmdir "${counted%/*}" 2>/dev/null || : ;;                           # there may be files of others
-    esac
-}
-container() { # ENGINE NAME VERB [SIGNAL]
-    case $3 in
-        alive) case $("$1" inspect --format '{{.State.Status}}' "$2") in running | paused | stopping) ;; *) return 1 ;; esac ;;
-        signal)
-            # An engine may refuse to stop a paused container, or to pause one that is paused or stopping.
-            case $4 in TERM | KILL) container "$1" "$2" signal CONT || return 1 ;; esac
-            case $4 in
-                STOP) case $("$1" inspect --format '{{.State.Status}}' "$2") in paused | stopping) ;; *) "$1" pause "$2" ;; esac ;;
-                CONT) case $("$1" inspect --format '{{.State.Status}}' "$2") in paused) "$1" unpause "$2" ;; esac ;;
-                TERM)
-                    # Its engine starts it again unless it is the one that ends it.
-                    container "$1" "$2" alive || { fail 'the service is not running'; return 1; }
-                    "$1" stop -t 3600 "$2" </dev/null >/dev/null 2>&1 & ;;
-                *) "$1" kill --signal="$4" "$2" ;;
-            esac >/dev/null ;;
-        start) "$1" start "$2" >/dev/null ;;
-        launching) [ "$("$1" inspect --format '{{.State.Status}}' "$2")" = restarting ] ;;
-        pid) "$1" inspect --format '{{.State.Pid}}' "$2" ;;
-        *) return 1 ;;
-    esac
-} 9>&- # whoever an engine leaves with a container must not keep our lock
-runs() { # PID: nobody has to have cleared away what has ended
-    state=$(sed 's/.*) //' "/proc/$1/stat" 2>/dev/null)
-    case $state in '' | Z* | X*) return 1 ;; esac
-}
-process() { # PID START VERB [SIGNAL]
-    case $3 in
-        alive) [ -n "$1" ] && runs "$1" ;;
-        signal) [ -n "$1" ] || { fail 'the service is not running'; return 1; }; kill -s "$4" "$1" ;;
-        start) [ -z "$2" ] || run_start_command "$name" "$2" ;;
-        # A command that stays in the foreground may be a supervisor, which must not run twice.
-        launching) [ -e "$DIR/started/$name" ] && [ ! -s "$DIR/started/$name" ] ;;
-        pid) say "$1" ;;
-        *) return 1 ;;
-    esac
-}
-by_pid_file() { [ ! -r "$1" ] || head -n 1 "$1"; }
-by_command_line() { # TEXT: the one process of this host whose command line holds it
-    found=
-    for pid in $(pids); do
-        [ "$pid" != $$ ] && [ -r "/proc/$pid/cmdline" ] || continue
-        line=$(tr '\0' ' ' <"/proc/$pid/cmdline" 2>/dev/null) || continue
-        case $line in *"$1"*) found="$found $pid" ;; esac
-    done
-    set -- $found
-    [ $# -le 1 ] || { fail "$# processes match the command-line pattern: $*"; return 1; }
-    say "${1:-}"
-}
-
 # -- Disks.
 
 fill() { # STEP DIRECTORY BYTES-LEFT
@@ -159,12 +87,12 @@ disk_of() { # DIRECTORY: the number of the whole disk, as cgroups name it
     if [ -e "/sys/dev/block/$number/partition" ]; then cat "/sys/dev/block/$number/../dev"; else say "$number"; fi
 }
 io_max() { # NAME: the file with the bounds of a process, whether or not it is there
-    pid=$(service "$1" pid) && runs "${pid:-0}" || { fail "$1 is not running"; return 1; }
+    need_running "$1" && pid=$(service "$1" pid) || return 1
     say "/sys/fs/cgroup$(sed -n 's/^0:://p' "/proc/$pid/cgroup")/io.max"
 }
 limit_disk() { # STEP NAME DIRECTORY BOUNDS
     if awaits_process "$1" "$2"; then return 0; fi
-    file=$(io_max "$2") && disk=$(disk_of "$3") && mkdir -p "$DIR/io/$2" || return 1
+    record "$2" && file=$(io_max "$2") && disk=$(disk_of "$3") && mkdir -p "$DIR/io/$2" || return 1
     if [ ! -e "$DIR/io/$2/before" ]; then
         [ -e "$file" ] || { : >"$DIR/io/$2/counted" && service "$2" count; } || return 1
         before=$(grep "^$disk " "$file") || before="$disk rbps=max wbps=max riops=max wiops=max"
@@ -173,8 +101,9 @@ limit_disk() { # STEP NAME DIRECTORY BOUNDS
     say "$4" >"$DIR/io/$2/step-$1" && bound_disk "$2"
 }
 free_disk() { # STEP NAME
-    [ -e "$DIR/io/$2/step-$1" ] || return 0
-    rm -f "$DIR/io/$2/step-$1" && bound_disk "$2" || return 1
+    [ -d "$DIR/io/$2" ] || return 0                   # it remains after a failed attempt, which is then repeated
+    rm -f "$DIR/io/$2/step-$1" || return 1
+    [ ! -e "$DIR/io/$2/before" ] || bound_disk "$2" || return 1
     case $(ls "$DIR/io/$2") in *step-*) return 0 ;; esac
     [ ! -e "$DIR/io/$2/counted" ] || service "$2" uncount || return 1
     rm -rf "$DIR/io/$2"
@@ -230,7 +159,7 @@ need_address() { # ADDRESS...
     done
 }
 need_process() {
-    for name; do service "$name" alive || { fail "$name is not running"; missing=1; }; done
+    for name; do need_running "$name" || missing=1; done
 }
 need_own_disk() {
     for place; do
@@ -258,7 +187,8 @@ need_free_clock() {
     done 2>/dev/null
 }
 need_far_control() { # ADDRESS...: those that are cut off here
-    control=${CONTROL:-${SSH_CONNECTION:-}}; control=${control%% *}
+    # sudo and su drop the variable, but the login shell that has started them still has it.
+    control=${CONTROL:-${SSH_CONNECTION:-$(inherited $$ SSH_CONNECTION)}}; control=${control%% *}
     for address; do
         [ "$address" != "$control" ] ||
             { fail "you are connected from $control, which these steps cut off: run from another host"; missing=1; }

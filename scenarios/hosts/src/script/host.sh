@@ -6,6 +6,7 @@ check() {
     [ "$(id -u)" = 0 ] || { fail 'must be run as root'; return 1; }
     net true || { fail 'cannot enter the network namespace of this host'; return 1; }
     need_tools flock setsid
+    [ ! -d "$DIR/known" ] || alone tidy_records       # a shell that was killed may have left obsolete ones
     needs
     return $missing
 }
@@ -78,6 +79,7 @@ lease() { until=$(($(uptime_cs) + LEASE * 100)); say $until >"$DIR/lease.new" &&
 guard() {
     while [ -e "$DIR/lease" ]; do alone expire; sleep 1; done
     finish_restarts
+    [ ! -d "$DIR/known" ] || alone tidy
 }
 expire() {
     [ -e "$DIR/lease" ] && read -r until <"$DIR/lease" || return
@@ -92,6 +94,8 @@ arm() {
     if [ -e "$DIR/lease" ] || [ -n "$(ls "$DIR/on" 2>/dev/null)" ]; then
         fail 'another run is active or has left faults behind: roll them back with `undo` or `sim bridge clean`'; return 1
     fi
+    keep_records || return 1
+    for process in ${MUST_RUN:-}; do record "$process" || return 1; done
     rm -rf "$DIR/abandoned" "$DIR/exits" # those of an earlier run must not fail this one
     say "$RUN" >"$DIR/run" && lease && cp "$0" "$DIR/script" || return 1
     if [ -d /run/systemd/system ]; then
@@ -104,11 +108,12 @@ arm() {
 disarm() { take_back && renew_restarts && rm -f "$DIR/lease" "$DIR/run"; }
 undo() { # whatever any script has left here: the one that did it knows best how
     adopt_restarts
+    adopt_pauses
     [ ! -e "$DIR/script" ] || ALONE=1 sh "$DIR/script" disarm || return 1
     disarm || return 1
     rm -f "$DIR/script"
     for sent in "$DIR"/sent.*; do [ -d "/proc/${sent##*.}" ] || rm -f "$sent"; done
-    tidy_restarts                                     # another run may be about to begin
+    tidy                                              # another run may be about to begin
 }
 
 holds() { # ROLE=NAME...: whether ROLES has them all
@@ -116,7 +121,7 @@ holds() { # ROLE=NAME...: whether ROLES has them all
 }
 run() { # [START]: seconds of the epoch; now without it
     check && alone arm || return 1
-    trap 'alone own undo; exit 130' INT TERM HUP
+    trap interrupt INT TERM HUP
     zero=$(uptime_cs)
     if [ -n "${1:-}" ]; then
         second=$(date +%s)
@@ -130,7 +135,8 @@ run() { # [START]: seconds of the epoch; now without it
 prepare() { RUN=${1:-prepared} LEASE=300; check && alone arm; }
 play() { # SECONDS [RUN]: the time of the schedule that has already passed, and the id that `prepare` got
     RUN=${2:-prepared}
-    trap 'alone own undo; exit 130' INT TERM HUP
+    trap interrupt INT TERM HUP
+    alone keep_records
     zero=$(($(uptime_cs) - $1 * 100))
     follow_schedule
 }
@@ -139,7 +145,11 @@ follow_schedule() {
     failed=0
     while read -r at verb step only; do
         while wait=$((zero + at - $(uptime_cs))) && [ $wait -gt 0 ]; do
-            alone live || { alone own undo; return 1; }
+            if ! alone live; then
+                # Whoever has rolled this run back answers for the result.
+                if need_lease 2>/dev/null; then restore || return; else alone own undo; fi
+                return 1
+            fi
             if [ $wait -ge 100 ]; then sleep 1; else sleep "$(printf 0.%02d $((wait % 100)))"; fi
         done
         holds $only || { say "skipped step $step: it requires $only. Set ROLES='$only' to run it"; continue; }
@@ -148,8 +158,13 @@ follow_schedule() {
     done <<EVENTS
 $(events)
 EVENTS
-    alone own undo && verify && return $failed
+    restore && return $failed
 }
+restore() { # status 2 means that the host is not as it was, as in `sim bridge run`
+    alone own undo || fail "the rollback is incomplete: repeat it with \`sh $DIR/script undo\`" || return 2
+    verify || return 2
+}
+interrupt() { alone own undo; release_records; exit 130; }
 
 serve() { # orders by standard input; with its end all is taken back
     trap '' INT HUP
@@ -161,20 +176,23 @@ serve() { # orders by standard input; with its end all is taken back
             arm) said=$(alone arm 2>&1 </dev/null) && armed=1 ;;
             live | begin | end) said=$(alone step "$verb" $step 2>&1 </dev/null) ;;
             restarts) said=$(alone restarts 2>&1 </dev/null) ;;
-            undo) said=$(alone ${armed:+own} undo 2>&1 </dev/null) ;;
+            undo) said=$({ alone keep_records; alone ${armed:+own} undo; } 2>&1 </dev/null) ;;
             *) said='unknown command'; false ;;
         esac
         status=$?
         [ "$verb" != undo ] || armed=
-        printf '%s %s %s %s\n' "$verb" "${step:--}" $status "$(printf %s "$said" | tr '\n' '|')"
+        # A bar separates the lines, so one within a line, as in a `start` command, becomes a control character.
+        printf '%s %s %s %s\n' "$verb" "${step:--}" $status "$(printf %s "$said" | tr '\n|' '|\037')"
     done
     [ -z "$armed" ] || alone own undo
+    release_records
     case $0 in "$DIR"/sent.*) rm -f "$0"; rmdir "$DIR" 2>/dev/null; alone : ;; esac
     finish_restarts_in_background
 }
 
 case ${1:-} in
-    check | run | prepare | play | left | verify | guard | serve) verb=$1; shift; "$verb" "$@"; exit ;;
+    check | left | verify | guard | serve) verb=$1; shift; "$verb" "$@"; exit ;;
+    run | prepare | play) "$@"; result=$?; release_records; exit $result ;;
     undo) alone undo && finish_restarts_in_background; exit ;;
     disarm) alone disarm; exit ;;
     *) fail 'usage: check | run [START] | undo | left | verify'; exit 2 ;;

@@ -1,7 +1,8 @@
 //! Renders a host's steps as a shell script, which can be reviewed and run by hand or by `sim bridge run`.
 //!
 //! This module generates the plan-specific first part. The rest is the same in every script: `faults.sh` applies, rolls
-//! back and checks the preconditions of each action, `processes.sh` stops, starts and verifies processes,
+//! back and checks the preconditions of each action, `identity.sh` records which process a fault hits, `services.sh`
+//! finds and controls units, containers and plain processes, `processes.sh` stops, starts and verifies them,
 //! `restarts.sh` retries a start until the process stays up, and `host.sh` runs the steps and guarantees cleanup.
 
 mod action;
@@ -19,6 +20,8 @@ pub use action::{Shell, shell};
 /// The part common to all scripts.
 pub const LIBRARY: &str = concat!(
     include_str!("faults.sh"),
+    include_str!("identity.sh"),
+    include_str!("services.sh"),
     include_str!("processes.sh"),
     include_str!("restarts.sh"),
     include_str!("host.sh")
@@ -40,13 +43,16 @@ pub struct Action {
 
 /// Renders the script for one host of a scenario.
 pub fn script(scenario: &str, plan: &HostPlan) -> String {
-    render(scenario, &plan.host, &plan.steps, &restarted(&plan.steps))
+    render(scenario, &plan.host, &plan.steps, &touched(&plan.steps))
 }
 
-/// Returns the processes that the steps may restart.
-fn restarted(steps: &[Step]) -> BTreeSet<&str> {
+/// Returns the processes that the steps signal or throttle.
+fn touched(steps: &[Step]) -> BTreeSet<&str> {
     let names = steps.iter().filter_map(|step| match &step.deed {
-        HostAction::Kill { process } | HostAction::Stop { process, .. } => Some(process.as_str()),
+        HostAction::Kill { process }
+        | HostAction::Stop { process, .. }
+        | HostAction::Pause { process }
+        | HostAction::LimitDisk { process, .. } => Some(process.as_str()),
         _ => None,
     });
     names.collect()
@@ -72,7 +78,7 @@ fn render(scenario: &str, host: &RealHost, steps: &[Step], must_run: &BTreeSet<&
     // Writing to a string cannot fail.
     let _ = head(&mut out, scenario, host);
     let must_run = quoted(&Vec::from_iter(must_run.iter().copied()).join(" "));
-    let _ = writeln!(out, "MUST_RUN={must_run}    # the processes that are verified after the rollback\n");
+    let _ = writeln!(out, "MUST_RUN={must_run}    # the processes that are recorded first, and verified at the end\n");
     out + &definitions(host, &addresses, &actions) + "\n" + LIBRARY
 }
 
@@ -148,7 +154,7 @@ fn access(out: &mut String, host: &RealHost) -> std::fmt::Result {
             let pid = format!("container {engine} {name} pid");
             (
                 format!("nsenter --net=\"/proc/$({pid})/ns/net\" \"$@\""),
-                format!("! container {engine} {name} alive"),
+                format!("container {engine} {name} alive; [ $? = 1 ]"),
                 pid,
             )
         }
@@ -163,7 +169,7 @@ fn access(out: &mut String, host: &RealHost) -> std::fmt::Result {
     for (name, service) in &host.processes {
         writeln!(out, "        {}) {} \"$@\" ;;", quoted(name), service_command(service, &host.way.inside))?;
     }
-    writeln!(out, "        *) fail \"the inventory does not specify how to find $name\" ;;\n    esac\n}}\n")
+    writeln!(out, "        *) fail \"the inventory does not specify how to find $name\"; return 2 ;;\n    esac\n}}\n")
 }
 
 /// Returns the shell command that controls a process.
@@ -182,7 +188,7 @@ fn service_command(service: &Service, inside: &Inside) -> String {
                 Find::PidFile(file) => format!("by_pid_file {}", quoted(file)),
                 Find::CommandLine(text) => format!("by_command_line {}", quoted(text)),
             };
-            format!("process \"$({find})\" {}", quoted(start.as_deref().unwrap_or("")))
+            format!("process {find} {}", quoted(start.as_deref().unwrap_or("")))
         }
     }
 }

@@ -26,15 +26,23 @@ track_restart() { # NAME PREDECESSOR
     changed=$began
     save_restart "$1"
 }
-forget_restart() { rm -f "$DIR/restart/$1" "$DIR/abandoned/$1" "$DIR/started/$1"; } # NAME
+forget_restart() { rm -f "$DIR/restart/$1" "$DIR/abandoned/$1" "$DIR/started/$1" "$DIR/known/$1/launched"; } # NAME
 abandon_restart() { # NAME REASON
-    mark "abandoned/$1" && say "$1 is not running: the bridge could not restart it: $2" >"$DIR/abandoned/$1" &&
-        rm -f "$DIR/restart/$1"
+    advice="Check its log and its entry in the inventory, then run \`sim bridge clean\`"
+    problem=$(absence "$1")
+    if [ -z "$problem" ] || is_down "$1"; then
+        problem="is not running: the bridge could not restart it: $2"
+    else
+        advice="$advice. If it is not running, $(service "$1" start_advice)"
+    fi
+    mark "abandoned/$1" && say "$1 $problem. $advice" >"$DIR/abandoned/$1" && rm -f "$DIR/restart/$1" || return 1
+    # From now on an operator may start it, but no process that exists already is its successor.
+    record_launch "$1"
 }
 start_status() { cat "$DIR/started/$1" 2>/dev/null; } # NAME: prints nothing while its `start` command runs
 
 needs_start() { # NAME: succeeds if its last start is over, and has left no process
-    load_restart "$1" && ! service "$1" alive && ! service "$1" launching || return 1
+    load_restart "$1" && is_down "$1" && ! service "$1" launching || return 1
     [ "$phase" = launched ] || return 0
 
     # The process was never seen. It may have exited between two checks, or a daemon may not have written its id yet.
@@ -47,9 +55,11 @@ watch_restart() { # NAME
     if is_held_down "$1"; then forget_restart "$1"; return; fi
     load_restart "$1" || { forget_restart "$1"; return; }
     now=$(uptime_cs)
-    current=$(service "$1" pid)
+    current=$(service "$1" pid 2>/dev/null)
+    service "$1" alive 2>/dev/null
+    look_up=$?
 
-    if service "$1" alive && { [ "$phase" != up ] || [ "$current" = "$known" ]; }; then
+    if [ $look_up = 0 ] && { [ "$phase" != up ] || [ "$current" = "$known" ]; }; then
         watch_running "$1"
         return
     fi
@@ -59,8 +69,9 @@ watch_restart() { # NAME
         127) abandon_restart "$1" "its \`start\` command exited with status 127 (command not found)"; return ;;
     esac
     if [ ! -e "$DIR/lease" ] && [ $((now - began)) -ge $((RETRY * 100)) ]; then
-        advice="Check its log and its entry in the inventory, then run \`sim bridge clean\`"
-        abandon_restart "$1" "it did not stay up within $RETRY s of the rollback (starts: $starts). $advice"
+        abandon_restart "$1" "it did not stay up within $RETRY s of the rollback (starts: $starts)"
+    elif [ $look_up = 2 ]; then
+        return # it may be running, and must not run twice
     elif [ "$phase" = up ] || { [ "$phase" = launched ] && needs_start "$1"; }; then
         say "$1 exited after start $starts; retrying until $RETRY s after the rollback" >>"$DIR/exits"
         phase=exited changed=$now
@@ -72,6 +83,9 @@ watch_restart() { # NAME
     fi
 }
 watch_running() { # NAME: continues `watch_restart`
+    # A pid file is certain at once. A command line may still be that of a start script.
+    if service "$1" has_pid_file; then record "$1" 2>/dev/null; fi
+
     if [ "$phase" != up ] || has_files "still/$1"; then
         if [ "$phase" = exited ]; then starts=$((starts + 1)); fi # its own supervisor has started it
         phase=up changed=$now known=$(service "$1" pid)
@@ -81,15 +95,20 @@ watch_running() { # NAME: continues `watch_restart`
 
     # While faults are active, a broker may wait for ZooKeeper much longer before it exits.
     if [ -e "$DIR/lease" ]; then required=$RETRY; else required=$STAY; fi
-    if [ $((now - changed)) -ge $((required * 100)) ]; then forget_restart "$1"; fi
+    if [ $((now - changed)) -ge $((required * 100)) ]; then
+        record "$1" 2>/dev/null # the verification reports a process that cannot be recorded
+        forget_restart "$1"
+    fi
 }
 watch_restarts() {
     for watched in "$DIR"/restart/*; do
         if [ -e "$watched" ]; then watch_restart "${watched##*/}"; fi
     done
-    [ -e "$DIR/lease" ] || tidy_restarts
+    tidy
 }
-tidy_restarts() {
+tidy() { # removes the state that nothing needs after a rollback
+    [ ! -e "$DIR/lease" ] || return 0
+    tidy_records
     has_files restart || has_files abandoned || rm -rf "$DIR/restart" "$DIR/started" "$DIR/exits"
     rmdir "$DIR/abandoned" "$DIR/stopping" "$DIR" 2>/dev/null || :
 }

@@ -8,7 +8,9 @@ use clap::{Args, ValueEnum};
 use faultline_bridge::inventory::{Engine, Listener, Transport, draft_with};
 use faultline_observer::describe::Description;
 use faultline_scenario::Scenario;
+use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::ProcessId;
+use faultline_types::ports::ZK_CLIENT_PORT;
 
 use crate::options::cluster::ClusterArgs;
 use crate::options::experiment;
@@ -74,7 +76,7 @@ pub(super) fn inventory(args: &InventoryArgs, invocation: &Invocation) -> Result
     Ok(Exit::Clean)
 }
 
-/// Matches the live servers to those of the scenario's first cluster by their ids.
+/// Matches the live servers to those of the scenario's first cluster by their ids, and ZooKeeper servers by their hosts.
 fn listeners(scenario: &Scenario, live: &Description) -> Result<BTreeMap<ProcessId, Listener>, Failure> {
     let deployment = scenario.deployment();
     let real = BTreeSet::from_iter(live.brokers.keys().copied());
@@ -99,5 +101,51 @@ fn listeners(scenario: &Scenario, live: &Description) -> Result<BTreeMap<Process
         let (host, port) = live.voters.get(&id.0)?.as_deref().or_else(|| configured(id.0))?.rsplit_once(':')?;
         Some((process, listener(host.trim_matches(['[', ']']), port.parse().ok()?)))
     });
-    Ok(brokers.chain(controllers).collect())
+    let mut listeners: BTreeMap<_, _> = brokers.chain(controllers).collect();
+
+    let connect = live.brokers.values().filter_map(|broker| broker.properties.get("zookeeper.connect"));
+    let ensemble = BTreeSet::from_iter(connect.flat_map(|servers| endpoints(servers)));
+    for process in deployment.processes.iter().filter(|it| matches!(it.kind, ProcessKind::ZooKeeper { .. })) {
+        if let Some((host, port)) = endpoint_of(scenario.topology.host_name(process.host), &ensemble) {
+            listeners.insert(process.id, listener(host, port));
+        }
+    }
+    Ok(listeners)
+}
+
+/// Returns the servers of a `zookeeper.connect`, which has the form `host[:port],host[:port][/chroot]`.
+fn endpoints(connect: &str) -> Vec<(&str, u16)> {
+    let servers = connect.split('/').next().unwrap_or_default();
+    let mut endpoints = Vec::new();
+    for server in servers.split(',').map(str::trim) {
+        let with_port = server.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
+        let (host, port) = with_port.unwrap_or((server, ZK_CLIENT_PORT.0));
+        endpoints.push((host.trim_matches(['[', ']']), port));
+    }
+    endpoints
+}
+
+/// Returns the endpoint that a scenario's host name stands for. A `zoo.cfg` may have named the host without its domain.
+fn endpoint_of<'a>(name: &str, endpoints: &BTreeSet<(&'a str, u16)>) -> Option<(&'a str, u16)> {
+    // An imported name has dashes in place of the colons of an IPv6 address.
+    if let Some(same) = endpoints.iter().find(|(host, _)| host.replace(':', "-").eq_ignore_ascii_case(name)) {
+        return Some(*same);
+    }
+
+    let is_qualified = |host: &str| host.split('.').next().is_some_and(|label| label.eq_ignore_ascii_case(name));
+    match Vec::from_iter(endpoints.iter().filter(|(host, _)| is_qualified(host)))[..] {
+        [only] => Some(*only),
+        _ => None,
+    }
+}
+
+#[test]
+fn a_host_gets_its_own_entry_of_zookeeper_connect() {
+    let all = BTreeSet::from_iter(endpoints("ZK1.example:2182, zk2.east,zk2.west,[fd00::1]:2183,[fd00::2]/kafka"));
+    assert_eq!(endpoint_of("zk1.example", &all), Some(("ZK1.example", 2182)));
+    assert_eq!(endpoint_of("zk1", &all), Some(("ZK1.example", 2182)));
+    assert_eq!(endpoint_of("zk2.west", &all), Some(("zk2.west", 2181)));
+    assert_eq!(endpoint_of("fd00--1", &all), Some(("fd00::1", 2183)));
+    assert_eq!(endpoint_of("fd00--2", &all), Some(("fd00::2", 2181)));
+    assert_eq!((endpoint_of("zk2", &all), endpoint_of("zk3", &all)), (None, None));
 }
