@@ -139,3 +139,23 @@ schedule: {faults: [{at: 1s, for: 1s, fault: lose-disk, process: broker1}]}";
         assert_contains(&errors(&sim_line(dir, "bridge plan loss.flt --inventory hosts.yaml")), &[warning]);
     }
 }
+
+#[test]
+fn a_loss_of_unflushed_data_is_not_offered_for_real_hosts() {
+    let dir = test_dir();
+    let dir = dir.path();
+    let scenario = "name: mine
+topology: {sites: [a], hosts: {z: {site: a}, k1: {site: a}}}
+cluster: {zookeeper: {servers: {1: {host: z}}}, kafka: {brokers: {1: {host: k1}}}}
+workload: {topics: 1, partitions: 1, replication_factor: 1, records_per_second: 2, producers: [{host: z}], consumers: []}
+phases: {faults: 5s}
+schedule: {faults: [{at: 1s, for: 1s, fault: host-crash, host: k1, unsynced: lose}]}";
+    write(dir, "mine.yaml", scenario);
+    let campaign = assert_exit(&sim_line(dir, "survey mine.yaml --max-lost 0 --seeds 0..1 --out found"), 1);
+    assert_contains(line_with(&campaign, &["  bridge  "]), &["real hosts cannot reproduce this", "unflushed data"]);
+    assert!(!campaign.contains("--real-hosts"), "{campaign}");
+
+    let refused = follow(dir, &campaign.replace(" replay ", " shrink "), ("shrink", ".flt"), "--real-hosts");
+    assert_exit(&refused, 1);
+    assert_contains(&errors(&refused), &["a host crash keeps the unflushed data", "nothing to shrink"]);
+}

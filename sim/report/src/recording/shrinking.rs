@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use faultline_analysis::impact::Cause;
+use faultline_analysis::impact::{Cause, CauseId};
 use faultline_analysis::timeline::many;
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_record::record::RecordedViolation;
@@ -34,6 +34,15 @@ pub fn when(violation: &RecordedViolation, scenario: &Scenario) -> String {
 pub fn flags(shrunk: &Shrunk) -> String {
     let seeds = shrunk.case.seeds.flags();
     if is_gate(&shrunk.broken.law) { format!("{seeds} {}", as_typed(&shrunk.broken.law)) } else { seeds }
+}
+
+/// Returns the reason why real hosts cannot reproduce a failure, given the word of its [`CauseId`].
+pub fn beyond_real_hosts(cause: &str) -> Option<&'static str> {
+    let reasons = [
+        (CauseId::UnflushedData, "real hosts cannot reproduce this, since a crash there keeps the unflushed data"),
+        (CauseId::DiskLost, "real hosts cannot reproduce this, since the bridge deletes no data"),
+    ];
+    reasons.into_iter().find(|(id, _)| id.word() == cause).map(|(_, reason)| reason)
 }
 
 fn since_warm_up(violation: &RecordedViolation, scenario: &Scenario) -> String {
@@ -202,7 +211,10 @@ impl ShrinkReport<'_> {
             for step in ["plan", "run"] {
                 let _ = writeln!(out, "{}", command(["bridge", step, record, "--inventory", "hosts.yaml"]));
             }
-        } else if self.origin.is_some() && !is_hosted(&shrunk.case.scenario) {
+        } else if self.origin.is_some()
+            && !is_hosted(&shrunk.case.scenario)
+            && self.cause.as_ref().is_none_or(|cause| beyond_real_hosts(cause.id.word()).is_none())
+        {
             let _ = writeln!(out, "{}", command(["shrink", record, "--real-hosts"]));
         }
         out

@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use faultline_analysis::timeline::many;
 use faultline_report::hosted::{Code, is_hosted};
+use faultline_report::recording::shrinking::beyond_real_hosts;
 use faultline_report::result::gates::{as_typed, is_gate};
 use faultline_report::text::command::command;
 use faultline_scenario::budget;
@@ -237,7 +238,10 @@ fn write_group(out: &mut String, report: &Report<'_>, group: &Group, dir: Option
             let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
         }
         if is_own_cluster {
-            let _ = writeln!(out, "  bridge  {}", command(["shrink", &file, "--real-hosts"]));
+            let _ = match case.cause().and_then(|cause| beyond_real_hosts(&cause.id)) {
+                Some(reason) => writeln!(out, "  bridge  {reason}"),
+                None => writeln!(out, "  bridge  {}", command(["shrink", &file, "--real-hosts"])),
+            };
         }
     }
 

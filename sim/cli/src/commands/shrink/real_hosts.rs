@@ -3,6 +3,7 @@
 
 use faultline_campaigns::same_cause::ExaminedRun;
 use faultline_record::shrink::{Budget, Case, Shrunk};
+use faultline_report::recording::shrinking::beyond_real_hosts;
 use faultline_scenario::Scenario;
 use faultline_validation::bridge::own_cluster::{OwnCluster, Sought};
 
@@ -25,6 +26,10 @@ pub(super) fn fit_faults(given: &mut ShrinkInput, kept: Kept, limits: &Budget<'_
 
     let run = ExaminedRun::new(plan(&recorded), given.gates);
     let Ok(violation) = given.violation(&run.outcome) else { return Ok(()) };
+    // The search preserves the cause, so no smaller case could do without the lost data.
+    if run.cause().is_some_and(|cause| beyond_real_hosts(cause.id.word()).is_some()) {
+        return Ok(());
+    }
     let gate = gate::missed(&run.outcome).map_err(Failure::Input)?;
     if let Some(shrunk) = search((&recorded, &run), violation, gate, kept, limits, &()) {
         given.case = shrunk.case;
