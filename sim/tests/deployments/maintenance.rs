@@ -4,7 +4,10 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::common::{assert_contains, assert_exit, of_type, parse_lines, sim, sim_line, test_dir, text, write};
+use crate::common::server::Server;
+use crate::common::{
+    assert_contains, assert_exit, assert_refused, errors, of_type, parse_lines, sim, sim_line, test_dir, text, write,
+};
 
 /// Writes three combined KRaft nodes and a broker, and a listing with one partition for each of `topics`: its name, its
 /// properties, and the end of its line.
@@ -230,4 +233,17 @@ fn a_listing_is_checked_by_itself_and_next_to_another_cluster() {
     let servers = "services:\n  a: {image: zookeeper}\n  b: {image: zookeeper}\n";
     write(dir.path(), "compose.yaml", [servers, &broker(1001, "a"), &broker(1002, "a"), &broker(8, "b")].concat());
     assert!(stop("compose.yaml t.txt", "broker1001").starts_with("UNSAFE"));
+}
+
+#[test]
+fn the_stop_of_a_broker_that_has_left_no_trace_does_not_suggest_another() {
+    let dir = test_dir();
+    write_cluster(dir.path(), &[HEALTHY]);
+    let cluster = Server::start(dir.path(), &["three-zones", "--topic=orders:1"]);
+    let live = format!("--bootstrap-server={}", cluster.broker("1"));
+    for source in [&live, "--cluster=conf", "--cluster=conf/topics.txt"] {
+        let refused = sim(dir.path(), &["run", source, "--fault=stop broker9"]);
+        assert_refused(&refused, "broker 9 is down already or does not exist");
+        assert!(!errors(&refused).contains("did you mean"), "{refused:?}");
+    }
 }

@@ -11,6 +11,7 @@ use faultline_report::result::gates::Gates;
 use faultline_scenario::census::{Census, Fact, Unread};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::{Scenario, start};
+use faultline_types::id::BrokerId;
 
 use crate::options::args::{Format, RunArgs, RunFlags};
 use crate::options::cluster::Chosen;
@@ -141,6 +142,7 @@ pub(super) fn check_input(args: &RunArgs, chosen: &Chosen, invocation: &Invocati
             )));
         }
     }
+    check_brokers_are_known(chosen, invocation)?;
 
     for name in &args.cluster.cluster {
         let path = Path::new(name);
@@ -150,6 +152,29 @@ pub(super) fn check_input(args: &RunArgs, chosen: &Chosen, invocation: &Invocati
         };
         if is_output && args.cluster.files(&[], invocation)?.has_skipped(name) {
             return Err(Failure::Input(format!("{name}:1: expected the output of `kafka-topics --describe`")));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects the stop of a broker that a real cluster's state does not show. A stopped broker without replicas leaves no
+/// trace there, and a spelling suggestion would propose to stop another one.
+fn check_brokers_are_known(chosen: &Chosen, invocation: &Invocation) -> Result<(), Failure> {
+    let [census] = &chosen.censuses[..] else { return Ok(()) };
+    if !census.reading.is_live && census.topics.iter().all(|topic| topic.placement.is_empty()) {
+        return Ok(());
+    }
+
+    let Scenario { cluster, topology, .. } = &chosen.scenario;
+    let phrases = invocation.faults.join(" ").replace("broker ", "broker");
+    for word in phrases.split([' ', ',']) {
+        let Some(Ok(id)) = word.strip_prefix("broker").map(str::parse) else { continue };
+        if cluster.kafka.broker(BrokerId(id)).is_none() && topology.host(word).is_none() {
+            let known = Vec::from_iter(cluster.kafka.brokers.iter().map(|broker| broker.id.to_string())).join(", ");
+            return Err(Failure::Input(format!(
+                "--fault: broker {id} is down already or does not exist, so it cannot be checked; the known brokers \
+                 are {known}"
+            )));
         }
     }
     Ok(())
