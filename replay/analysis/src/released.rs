@@ -1,7 +1,7 @@
 //! Reads back the data that released types keep as text.
 //!
 //! A [`Cause`], a [`Violation`], a [`Line`] and others have released shapes or stored forms, with sentences where they
-//! would need fields. This module is the one place that depends on how those sentences are put together.
+//! would need fields. The analysis depends on how those sentences are put together only here.
 
 use faultline_invariants::{InvariantReport, Violation};
 use faultline_scenario::census::Census;

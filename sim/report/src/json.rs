@@ -341,6 +341,10 @@ fn summary(result: &RunResult) -> serde_json::Value {
     if !result.moves.is_empty() {
         line["moves"] = json!(result.moves);
     }
+    if !result.mirrors.is_empty() {
+        line["lost_copies"] = json!(result.survival.lost_copies);
+        line["lost_everywhere"] = json!(result.survival.lost_everywhere);
+    }
     line["limits"] = json!(StatedLimit::all(result));
     line["not_simulated"] = json!(result.not_simulated);
     if !metrics.has_cluster() {

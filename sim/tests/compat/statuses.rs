@@ -1,5 +1,6 @@
 //! Exit statuses, and the text that scripts look for in the output.
 
+use super::release::Directory;
 use super::{run, temp_dir_with};
 
 #[test]
@@ -103,5 +104,21 @@ fn an_interrupted_command_prints_its_partial_results() {
         assert_eq!(ended.status.code(), Some(130), "{typed}: {errors}");
         assert!(errors.contains("interrupted after "), "{typed}: {errors}");
         assert!(printed.contains(part), "{typed}: {printed}");
+    }
+}
+
+#[test]
+fn a_lost_quorum_fails_however_the_files_are_passed() {
+    let directory = Directory::of("5401bd1a");
+    let files = "project/conf --kafka-version 4.1.1";
+    directory.sim(&format!("import {files} -o imported.yaml"), &[0]);
+
+    let quorum_lost = "--rate 2 --fault 'kill broker1 broker2 forever'";
+    for cluster in [format!("--cluster {files}"), "imported.yaml".to_owned()] {
+        let printed = directory.sim(&format!("run {cluster} {quorum_lost} --format json --no-observations"), &[1]);
+        assert!(printed.contains("at_end.controllers"), "{printed}");
+        directory.sim(&format!("survey {cluster} {quorum_lost} --seeds 0..1"), &[1]);
+        // A minority may stay down.
+        directory.sim(&format!("run {cluster} --rate 2 --fault 'kill broker1 forever'"), &[0]);
     }
 }

@@ -50,11 +50,24 @@ fn a_planned_failover_and_failback_lose_nothing() {
 }
 
 #[test]
+fn a_copy_in_another_cluster_does_not_excuse_a_loss() {
+    let crash = format!("run {FILES} --fault 'host-crash east at 20s forever' --fault 'fail-over west at 30s'");
+    assert_contains(&sim(&format!("{crash} --max-lost 0"), false, 1), &["lost in", "another cluster has a copy of"]);
+    // The abandoned cluster need not recover, and the mirror had copied all of its records.
+    assert_contains(&sim(&format!("{crash} --deny lost-everywhere"), false, 0), &["and writes resumed in west"]);
+    let cut_off = format!("{crash} --fault 'cut east west at 10s for 15s' --deny lost-everywhere");
+    assert_contains(&sim(&cut_off, false, 1), &["another cluster has a copy of all but"]);
+}
+
+#[test]
 fn a_failed_task_stays_down_unless_it_is_restarted_or_tolerates_errors() {
     let run = |flags: &str, status| sim(&format!("run {FILES} {FAILED_SENDS} {flags}"), false, status);
     assert_contains(&run("", 1), &["NO RECOVERY", "does not restart a failed task"]);
     assert_contains(&run("--set mirror.deployment.auto.restart=true", 0), &["and caught up", "autoRestart"]);
-    assert_contains(&run("--set mirror.errors.tolerance=all", 0), &["logs of west lack", "errors.tolerance=all"]);
+    assert_contains(
+        &run("--set mirror.errors.tolerance=all", 0),
+        &["of west (another cluster has a copy of each)", "errors.tolerance=all"],
+    );
     assert_contains(&run("--set mirror.errors.tolerance=all --max-mirror-lag 1m", 1), &["dropped offset"]);
 }
 

@@ -78,8 +78,11 @@ fn an_allowed_loss_by_a_mirror_or_a_transaction_counts() {
     let (summary, violated) = run(&case("partition-loses-marker"), "--max-lost 0", 1);
     assert!(violated.is_empty() && summary["lost_records"].as_u64() > Some(0), "{summary:#}");
     // The source still has these records.
-    let (summary, violated) = run(&case("mirror-target-loses-records"), "--deny lost-copies", 1);
-    assert!(violated.is_empty() && summary["lost_records"] == 0, "{summary:#}");
+    for (gate, status) in [("--max-lost 0", 1), ("--deny lost-copies", 1), ("--deny lost-everywhere", 0)] {
+        let (summary, violated) = run(&case("mirror-target-loses-records"), gate, status);
+        assert!(violated.is_empty() && summary["lost_records"].as_u64() > Some(0), "{summary:#}");
+        assert!(summary["lost_copies"] == summary["lost_records"] && summary["lost_everywhere"] == 0, "{summary:#}");
+    }
 }
 
 #[test]

@@ -14,7 +14,7 @@ use super::consumption::Consumption;
 use super::open::{OpenOutages, WorkloadEnd};
 use super::slow::SlowWrites;
 use super::supervisor::Trouble;
-use super::{Impact, Recorder, supervisor_troubles};
+use super::{Assessment, Impact, Recorder, Survival, assess, supervisor_troubles};
 use crate::checks::checker::CheckResults;
 use crate::checks::expectations::{Met, shown};
 
@@ -60,12 +60,17 @@ impl FigureChecker {
         }
         let [_, one, several] = results.controllers;
         let workload_end = WorkloadEnd::of(&self.recorder);
+        let consumption = Consumption::of(&self.recorder, now);
+        let slow = SlowWrites::longest(&self.recorder);
+        let troubles = supervisor_troubles(&self.recorder);
+        let Assessment { impact, survival, .. } = assess(*self.recorder, now, results, clusters);
         let measured = Measured {
-            consumption: Consumption::of(&self.recorder, now),
-            slow: SlowWrites::longest(&self.recorder),
-            troubles: supervisor_troubles(&self.recorder),
+            impact,
+            survival,
+            consumption,
+            slow,
+            troubles,
             is_simulated: self.visibility == Visibility::all(),
-            impact: self.recorder.finish(now, results, clusters),
             has_final_logs: self.visibility.contains(Visibility::FINAL_LOGS),
             has_controllers: one + several > Span::ZERO
                 && self.visibility.intersects(Visibility::BROKERS | Visibility::METADATA_LOG),
@@ -77,6 +82,7 @@ impl FigureChecker {
 
 struct Measured {
     impact: Impact,
+    survival: Survival,
     consumption: Consumption,
     slow: Option<SlowWrites>,
     troubles: Vec<Trouble>,
@@ -105,7 +111,8 @@ impl Measured {
             }
             Figure::Availability => (impact.availability_ppm?, true),
             Figure::LostRecords => (impact.lost_records(), has_writes && self.has_final_logs),
-            Figure::LostCopies => (super::lost_copies(impact), has_writes && self.has_final_logs),
+            Figure::LostCopies => (self.survival.lost_copies, has_writes && self.has_final_logs),
+            Figure::LostEverywhere => (self.survival.lost_everywhere, has_writes && self.has_final_logs),
             Figure::CrashLoops => (troubles(Trouble::is_crash_loop), self.is_simulated),
             Figure::CutShutdowns => (troubles(Trouble::is_cut_short), self.is_simulated),
             Figure::SkippedRecords => (impact.skipped_records(), has_reads),

@@ -1,5 +1,5 @@
-//! Records that are in their partition's log, but that a transaction or a mirror has lost, and records that only a mirror
-//! has kept. Each cluster's summary counts what it lacks, and the run's only what no surviving cluster has.
+//! Records that are in their partition's log, but that a transaction or a mirror has lost, and the lost records of which
+//! no other cluster has a copy.
 
 use faultline_scenario::mirror::Mirror;
 use faultline_types::chunked_map::ChunkedMap;
@@ -17,29 +17,40 @@ use crate::checks::losses::{Acknowledged, Losses, Lost};
 use crate::timeline::errors::error_name;
 use crate::timeline::many;
 
+/// The acknowledged records that the clusters of a run have lost, by whether another cluster has them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Survival {
+    /// Records that the other end of a mirror still has.
+    pub lost_copies: u64,
+    /// Records that no surviving cluster has. Without a mirror, these are all lost records.
+    pub lost_everywhere: u64,
+}
+
 /// Adds these losses and their causes. `clusters` has the state and the logs of each cluster, by id.
-pub(super) fn add(clusters: &[(&State, &Losses)], flows: &[Flow], impact: &mut Impact, causes: &mut Vec<TypedCause>) {
+pub(super) fn add(
+    clusters: &[(&State, &Losses)],
+    flows: &[Flow],
+    impact: &mut Impact,
+    causes: &mut Vec<TypedCause>,
+) -> Survival {
     for (id, (state, logs)) in (0..).map(ClusterId).zip(clusters) {
         of_transactions(id, state, logs, impact, causes);
     }
-    discount_mirrored(clusters, impact);
+
+    let mut lost_everywhere = without_copy(clusters, impact.lost_records());
     for (mirror, flow) in clusters[0].0.scenario.mirrors.iter().zip(flows) {
-        of_mirror(mirror, flow, clusters, impact, causes);
+        lost_everywhere += of_mirror(mirror, flow, clusters, impact, causes);
     }
+    Survival { lost_copies: impact.lost_records().saturating_sub(lost_everywhere), lost_everywhere }
 }
 
-/// Returns the number of acknowledged records that survive at only one end of a mirror.
-pub fn lost_copies(impact: &Impact) -> u64 {
-    let in_clusters: u64 = impact.clusters.iter().map(|cluster| cluster.lost.records).sum();
-    in_clusters.saturating_sub(impact.summary.lost.records)
-}
-
-/// Takes the records that a source has lost, and that a mirror's target still has, out of the run's total.
-fn discount_mirrored(clusters: &[(&State, &Losses)], impact: &mut Impact) {
+/// Returns how many of the `lost` records that clusters have acknowledged to their producers no mirror's target has.
+fn without_copy(clusters: &[(&State, &Losses)], lost: u64) -> u64 {
     let scenario = &clusters[0].0.scenario;
-    if scenario.mirrors.is_empty() || impact.summary.lost.records == 0 {
-        return;
+    if scenario.mirrors.is_empty() || lost == 0 {
+        return lost;
     }
+
     let mut kept: ChunkedMap<(ClusterId, TopicPartition), ChunkedSet<ValueId>> = ChunkedMap::new();
     for mirror in &scenario.mirrors {
         let (partitions, copies) = scenario.mirrored(mirror);
@@ -48,17 +59,16 @@ fn discount_mirrored(clusters: &[(&State, &Losses)], impact: &mut Impact) {
         }
     }
 
-    let mut counts: ChunkedMap<(ClusterId, TopicPartition), u64> = ChunkedMap::new();
+    let mut count = 0;
     for (id, (_, logs)) in (0..).map(ClusterId).zip(clusters) {
         let dropped = logs.dropped().into_iter().map(|(partition, record, _)| (partition, record));
         for (partition, record) in logs.missing().chain(dropped) {
             if !kept.get(&(id, partition)).is_some_and(|values| values.contains(&record.value)) {
-                *counts.entry((id, partition)).or_default() += 1;
+                count += 1;
             }
         }
     }
-    let worst = counts.iter().max_by_key(|(_, records)| **records).map(|((_, partition), _)| *partition);
-    impact.summary.lost = Lost { records: counts.values().sum(), partitions: counts.len() as u64, worst };
+    count
 }
 
 /// The summary already counts these records.
@@ -92,14 +102,16 @@ fn of_transactions(
     }
 }
 
-/// A mirror has lost the records that its target lacks although it has later ones.
+/// Adds the records that a mirror has lost: its target lacks them although it has later ones. Returns how many of them
+/// retention has deleted at the source too.
 fn of_mirror(
     mirror: &Mirror,
     flow: &Flow,
     clusters: &[(&State, &Losses)],
     impact: &mut Impact,
     causes: &mut Vec<TypedCause>,
-) {
+) -> u64 {
+    let mut deleted = 0;
     let scenario = &clusters[0].0.scenario;
     let [(state, source), (target_state, target)] = [mirror.from, mirror.to].map(|id| clusters[usize::from(id.0)]);
     let (partitions, copies) = scenario.mirrored(mirror);
@@ -147,7 +159,8 @@ fn of_mirror(
         if let Some(summary) = impact.clusters.get_mut(usize::from(mirror.to.0)) {
             count(&mut summary.lost, copy, records);
         }
-        count(&mut impact.summary.lost, copy, gaps.iter().filter(|record| is_deleted(record)).count() as u64);
+        count(&mut impact.summary.lost, copy, records);
+        deleted += gaps.iter().filter(|record| is_deleted(record)).count() as u64;
         let (cluster, text) = match cause {
             CauseId::Retention => (mirror.from, state.faults.blame(text, flow.stalled_by(state, target_state))),
             _ => (mirror.to, text.into()),
@@ -155,14 +168,13 @@ fn of_mirror(
         causes.push(TypedCause { cluster, ..TypedCause::new(cause, Symptom::LostRecords, first.at, text) });
         impact.losses.push(RecordLoss { cluster: mirror.to, partition: copy, records, causes: vec![cause], first });
     }
+    deleted
 }
 
 fn count(lost: &mut Lost, partition: TopicPartition, records: u64) {
-    if records > 0 {
-        lost.records += records;
-        lost.partitions += 1;
-        lost.worst.get_or_insert(partition);
-    }
+    lost.records += records;
+    lost.partitions += 1;
+    lost.worst.get_or_insert(partition);
 }
 
 /// Names the settings that limit a topic's retention.

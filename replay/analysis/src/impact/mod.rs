@@ -58,8 +58,10 @@ pub use applications::{ClientImpact, OffsetRange, RequestErrors};
 pub use cause::description as cause_description;
 pub use cause::{Cause, CauseId, Symptom};
 pub use diagnosis::Relief;
-pub use downstream_loss::lost_copies;
-pub use recorder::{Recorder, deleted_early, finish_with_table, stop_diagnosing, supervisor_troubles, untested_faults};
+pub use downstream_loss::Survival;
+pub use recorder::{
+    Assessment, Recorder, assess, deleted_early, stop_diagnosing, supervisor_troubles, untested_faults,
+};
 pub use retention::shortest_retention;
 pub use steps::StepResult;
 pub use transactions::{

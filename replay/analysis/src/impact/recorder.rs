@@ -308,15 +308,10 @@ impl Recorder {
     /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
     /// there is only an unnamed one.
     pub fn finish(self, now: Instant, results: &CheckResults, clusters: &[(String, CheckResults)]) -> Impact {
-        self.finish_with_table(now, results, clusters).0
+        self.assess(now, results, clusters).impact
     }
 
-    fn finish_with_table(
-        self,
-        now: Instant,
-        results: &CheckResults,
-        clusters: &[(String, CheckResults)],
-    ) -> (Impact, CauseTable) {
+    fn assess(self, now: Instant, results: &CheckResults, clusters: &[(String, CheckResults)]) -> Assessment {
         let deletions = self.early_deletions();
         let mut account = self.account();
         let results_of = |index: usize| clusters.get(index).map_or(results, |(_, results)| results);
@@ -376,7 +371,7 @@ impl Recorder {
             causes: Vec::new(),
         };
         let logs: Vec<_> = parts.iter().map(|part| (&part.state, part.metrics.losses())).collect();
-        super::downstream_loss::add(&logs, &self.mirrors, &mut impact, &mut causes);
+        let survival = super::downstream_loss::add(&logs, &self.mirrors, &mut impact, &mut causes);
         causes.append(&mut account.causes);
         let has_read = |consumer, partition, value| {
             self.records.as_ref().is_some_and(|records| records.has_read(&account, consumer, partition, value))
@@ -420,7 +415,7 @@ impl Recorder {
             causes.insert(0, TypedCause { explains: Symptom::Violation, ..cause.clone() });
         }
         impact.causes = causes.iter().map(TypedCause::released).collect();
-        (impact, CauseTable(causes))
+        Assessment { impact, table: CauseTable(causes), survival }
     }
 }
 
@@ -438,14 +433,25 @@ impl Inspector for Recorder {
     }
 }
 
-/// Like [`Recorder::finish`], with the content of the causes.
-pub fn finish_with_table(
+/// The impact of a run, with the results that the released [`Impact`] has no fields for.
+#[derive(Clone, Debug)]
+pub struct Assessment {
+    /// The released measurements.
+    pub impact: Impact,
+    /// The content of the causes.
+    pub table: CauseTable,
+    /// The lost records, by whether another cluster has them.
+    pub survival: super::Survival,
+}
+
+/// Like [`Recorder::finish`], with all results.
+pub fn assess(
     recorder: Recorder,
     now: Instant,
     results: &CheckResults,
     clusters: &[(String, CheckResults)],
-) -> (Impact, CauseTable) {
-    recorder.finish_with_table(now, results, clusters)
+) -> Assessment {
+    recorder.assess(now, results, clusters)
 }
 
 /// Returns the number of acknowledged records that retention deleted before their time, because a clock was wrong.

@@ -22,6 +22,7 @@ const DENIABLE: &[&str] = &[
     "failed-sends",
     "fatal-producer-error",
     "lost-copies",
+    "lost-everywhere",
     "lso-stall",
     "metadata-stall",
     "mirror-lag",

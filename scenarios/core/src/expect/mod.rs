@@ -279,5 +279,7 @@ words!(
         CrashLoops = "crash_loop", Count;
         /// Shutdowns that outlasted their grace period.
         CutShutdowns = "shutdown_cut_short", Count;
+        /// Acknowledged records that no surviving cluster has.
+        LostEverywhere = "lost_everywhere", Count;
     }
 );

@@ -4,7 +4,7 @@
 
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE};
 use faultline_report::result::gates::Gates;
-use faultline_report::result::{CRASH_LOOP, Kind, LOST_COPIES, NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT};
+use faultline_report::result::{CRASH_LOOP, Kind, LOST_COPIES, LOST_EVERYWHERE, NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT};
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::IsrRisks;
 use faultline_scenario::expect::impact::FigureBound;
@@ -235,6 +235,7 @@ fn figure(kind: Kind) -> Option<(Figure, Span)> {
         Kind::CommitOutage | Kind::MirrorLag | Kind::StuckCheckpoints => (Figure::ReadOutage, MAX_PASSING_READ_OUTAGE),
         Kind::SkippedRecords => (Figure::SkippedRecords, Span::ZERO),
         LOST_COPIES => (Figure::LostCopies, Span::ZERO),
+        LOST_EVERYWHERE => (Figure::LostEverywhere, Span::ZERO),
         CRASH_LOOP => (Figure::CrashLoops, Span::ZERO),
         SHUTDOWN_CUT_SHORT => (Figure::CutShutdowns, Span::ZERO),
         Kind::UnreadRecords => (Figure::UnreadRecords, Span::ZERO),

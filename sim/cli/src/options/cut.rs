@@ -2,7 +2,9 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Arg, ArgAction, Args};
+use faultline_scenario::fault::Fault;
 use faultline_scenario::nearest::after_hint;
+use faultline_scenario::standby;
 use faultline_scenario::topology::{SiteId, Topology};
 use faultline_scenario::units::parse_duration;
 use faultline_scenario::wan::{self, SiteFailure};
@@ -55,6 +57,26 @@ fn kind() -> impl TypedValueParser<Value = SiteFailure> {
     PossibleValuesParser::new(SiteFailure::WORDS.map(|(word, _)| word)).map(move |word| named(word).unwrap_or_default())
 }
 
+/// An import expects each cluster to end as it began. A failover without a failback abandons a cluster on purpose, so
+/// only the cluster that takes over is held to that.
+fn without_abandoned_expectations(imported: &Scenario) -> Scenario {
+    let moves = imported
+        .faults
+        .iter()
+        .filter(|planned| matches!(planned.fault, Fault::FailOver { .. } | Fault::FailBack { .. }));
+    let last_move = moves.max_by_key(|planned| planned.at);
+    let Some(failover) = last_move.filter(|planned| matches!(planned.fault, Fault::FailOver { .. })) else {
+        return imported.clone();
+    };
+
+    let abandoned = standby::home(imported, failover.cluster);
+    imported.in_each_cluster(|own| {
+        if own.cluster_id == abandoned && own.expect.at_end == own.expect.steady_state {
+            own.expect.at_end.clear();
+        }
+    })
+}
+
 impl CutArgs {
     /// Returns whether the command line replaces the scenario's faults.
     pub(crate) fn is_given(&self, invocation: &Invocation) -> bool {
@@ -76,16 +98,6 @@ impl CutArgs {
             return Ok(scenario);
         }
         remarks.extend(scenario.drop_schedule_expectations());
-        // An import expects the cluster to end as it began. The user has not asked for that, and the invariants know
-        // what a permanent fault or a step leaves possible.
-        let has_scenario = ["scenario", "run"].into_iter().any(|id| invocation.typed.has(id));
-        if invocation.typed.has("cluster") && !has_scenario {
-            scenario = scenario.in_each_cluster(|own| {
-                if own.expect.at_end == own.expect.steady_state {
-                    own.expect.at_end.clear();
-                }
-            });
-        }
         let mut changed = match &self.cut {
             Some(text) => self.only_cut(&scenario, text)?,
             None => scenario.only_all(Vec::new(), Span::ZERO),
@@ -96,6 +108,11 @@ impl CutArgs {
         }
         phrase::add(&mut changed, &invocation.faults)
             .map_err(|(phrase, why)| Failure::Input(format!("--fault \"{phrase}\": {why}")))?;
+
+        let has_scenario = ["scenario", "run"].into_iter().any(|id| invocation.typed.has(id));
+        if invocation.typed.has("cluster") && !has_scenario {
+            changed = without_abandoned_expectations(&changed);
+        }
         Ok(changed)
     }
 

@@ -240,7 +240,7 @@ fn symptom_of_figure(figure: Figure, result: &RunResult) -> Symptom {
         Figure::ReadOutage | Figure::ConsumerDelay | Figure::UnreadRecords | Figure::RereadRecords => {
             Symptom::ConsumerDelay
         }
-        Figure::LostRecords | Figure::LostCopies => Symptom::LostRecords,
+        Figure::LostRecords | Figure::LostCopies | Figure::LostEverywhere => Symptom::LostRecords,
         Figure::CrashLoops => Symptom::NoRecovery,
         Figure::CutShutdowns => Symptom::FailedStep,
         Figure::SkippedRecords => Symptom::SkippedRecords,

@@ -260,6 +260,8 @@ kinds! {
     EARLY_DELETION = "early-deletion", LostRecords;
     /// A cluster lost acknowledged records that the other end of a mirror still has.
     LOST_COPIES = "lost-copies", LostRecords;
+    /// Despite a mirror, no surviving cluster has some acknowledged records.
+    LOST_EVERYWHERE = "lost-everywhere", LostRecords;
     /// A planned stop or restart took a partition offline or below min ISR.
     UNSAFE_STOP = "unsafe-stop", WriteOutage;
     /// A node failed to start three times in a row, or reached its supervisor's start limit.

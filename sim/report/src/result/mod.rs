@@ -38,7 +38,8 @@ use faultline_analysis::impact::sizes::{SizeLimit, SizeReport};
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::supervisor::Trouble;
 use faultline_analysis::impact::{
-    Cause, Impact, Recorder, Relief, Symptom, deleted_early, finish_with_table, supervisor_troubles, untested_faults,
+    Assessment, Cause, Impact, Recorder, Relief, Survival, Symptom, assess, deleted_early, supervisor_troubles,
+    untested_faults,
 };
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
@@ -52,7 +53,7 @@ use self::effects::transactions::TransactionMetrics;
 use self::effects::{applications, violations};
 use self::failover::Failover;
 pub use self::finding::{
-    CRASH_LOOP, EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES,
+    CRASH_LOOP, EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, LOST_EVERYWHERE,
     NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT, SLOW_CATCH_UP, UNSAFE_STOP,
 };
 use self::gates::Gates;
@@ -96,6 +97,8 @@ pub struct RunResult {
     pub code: Option<Code>,
     /// The applications' failovers and failbacks.
     pub(crate) moves: Vec<Move>,
+    /// The lost records, by whether another cluster has them.
+    pub(crate) survival: Survival,
     /// The nodes that their supervisors kept from starting or from shutting down.
     troubles: Vec<Trouble>,
     /// The recoveries and catch-ups that depend on the sizes of logs.
@@ -127,14 +130,14 @@ impl RunResult {
         let slow_partition = SlowWrites::longest_of_partition(&recorder);
         let (misses, hits) = untested_faults(&recorder);
         let (workload_end, deleted) = (WorkloadEnd::of(&recorder), deleted_early(&recorder));
-        let (impact, table) =
-            finish_with_table(recorder, finished.outcome.ended, &finished.judgement, &finished.clusters);
+        let Assessment { impact, table, survival } =
+            assess(recorder, finished.outcome.ended, &finished.judgement, &finished.clusters);
         let open =
             OpenOutages::of(&impact, workload_end, finished.outcome.ended, finished.judgement.recovery.is_some());
         let topics = TopicNames::of(scenario).with_results(&finished.clusters, &finished.mirrors);
 
         let mut findings = violations::findings(finished, &topics);
-        findings.extend(effects::of(scenario, finished, &impact, &consumption, slow, &table));
+        findings.extend(effects::of(scenario, finished, &impact, survival, &consumption, slow, &table));
         if let Some(slow) = slow_partition
             && findings.iter().all(|finding| finding.kind != Kind::SlowWrites)
         {
@@ -162,6 +165,7 @@ impl RunResult {
             mirrors: consumption.mirrors,
             review,
             moves,
+            survival,
             troubles,
             sizes,
             denied,
@@ -203,6 +207,7 @@ impl RunResult {
             code: None,
             failover: None,
             moves: Vec::new(),
+            survival: Survival::default(),
             troubles: Vec::new(),
             sizes: SizeReport::default(),
             review: Review::default(),
@@ -365,6 +370,11 @@ pub fn relief(cause: &Cause, result: &RunResult) -> Option<Relief> {
 /// Returns the limit of the log recovery or the catch-up that a cause describes.
 pub fn size_limit(cause: &Cause, result: &RunResult) -> Option<SizeLimit> {
     result.table.parts(cause).size_limit
+}
+
+/// Returns the lost records, by whether another cluster has them.
+pub fn survival(result: &RunResult) -> Survival {
+    result.survival
 }
 
 /// Returns the crash loops, and the shutdowns that were cut short.

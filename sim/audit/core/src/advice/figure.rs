@@ -1,9 +1,9 @@
 //! The figures by which a rerun is compared with the original run. Lower is better for all of them.
 
-use faultline_analysis::impact::{Cause, STALL, Symptom, lost_copies};
+use faultline_analysis::impact::{Cause, STALL, Symptom};
 use faultline_analysis::timeline::grouped;
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
-use faultline_report::result::{Kind, RunResult, open_outages, stated, troubles};
+use faultline_report::result::{Kind, RunResult, open_outages, stated, survival, troubles};
 use faultline_report::text::numbers;
 use faultline_types::time::Span;
 use serde::Serialize;
@@ -17,6 +17,9 @@ pub(super) const ALL_PPM: u64 = 1_000_000;
 pub(super) enum Figure {
     Violations,
     LostRecords,
+    /// A part of the lost records. It is not in [`Self::ALL`], and matters only under a limit.
+    LostEverywhere,
+    /// The other part.
     LostCopies,
     SkippedRecords,
     NotRecovered,
@@ -55,10 +58,9 @@ pub(super) struct Shift {
 
 impl Figure {
     /// All figures, the most severe first.
-    pub(super) const ALL: [Self; 18] = [
+    pub(super) const ALL: [Self; 17] = [
         Self::Violations,
         Self::LostRecords,
-        Self::LostCopies,
         Self::SkippedRecords,
         Self::NotRecovered,
         Self::WriteOutageNs,
@@ -106,9 +108,6 @@ impl Figure {
         if delays_writes {
             figures.insert(0, Self::LatencyP99Ns);
         }
-        if cause.explains == Symptom::LostRecords {
-            figures.push(Self::LostCopies);
-        }
         if cause.explains == Symptom::FailedStep && faultline_report::result::size_limit(cause, result).is_some() {
             figures.push(Self::FailedSteps);
         }
@@ -124,7 +123,8 @@ impl Figure {
         match self {
             Self::Violations => failures(Kind::Invariant),
             Self::LostRecords => impact.lost_records(),
-            Self::LostCopies => lost_copies(impact),
+            Self::LostEverywhere => survival(result).lost_everywhere,
+            Self::LostCopies => survival(result).lost_copies,
             Self::SkippedRecords => impact.skipped_records(),
             Self::NotRecovered => result.recovery.is_none().into(),
             Self::WriteOutageNs => impact.write_outage().as_ns(),
@@ -229,6 +229,7 @@ impl Shift {
             Figure::NotRecovered => return "the cluster does not recover".to_owned(),
             Figure::Violations => "violations",
             Figure::LostRecords => "lost records",
+            Figure::LostEverywhere => "records in no cluster",
             Figure::LostCopies => "lost copies",
             Figure::SkippedRecords => "skipped records",
             Figure::WriteOutageNs => "write outage",

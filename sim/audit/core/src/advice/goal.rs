@@ -137,6 +137,7 @@ fn limit_of(expected: &FigureBound) -> Option<(Figure, u64)> {
         expect::Figure::ReadOutage => Figure::ReadOutageNs,
         expect::Figure::LostRecords => Figure::LostRecords,
         expect::Figure::LostCopies => Figure::LostCopies,
+        expect::Figure::LostEverywhere => Figure::LostEverywhere,
         expect::Figure::CrashLoops => Figure::CrashLoops,
         expect::Figure::CutShutdowns => Figure::CutShutdowns,
         expect::Figure::SkippedRecords => Figure::SkippedRecords,

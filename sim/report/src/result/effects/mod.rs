@@ -32,7 +32,7 @@ use faultline_analysis::impact::open::OpenOutages;
 use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::sizes::SizeReport;
 use faultline_analysis::impact::slow::SlowWrites;
-use faultline_analysis::impact::{Impact, STALL, Stalled, by_producer, lost_copies};
+use faultline_analysis::impact::{Impact, STALL, Stalled, Survival, by_producer};
 use faultline_analysis::timeline::mirrors::LATE;
 use faultline_analysis::timeline::phases::Phase;
 use faultline_analysis::timeline::topics::TopicNames;
@@ -46,8 +46,8 @@ use faultline_types::time::Span;
 
 use super::answer::MAX_PASSING_OUTAGE;
 use crate::result::{
-    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, NEVER_CATCHES_UP,
-    SLOW_CATCH_UP, UNSAFE_STOP,
+    EARLY_DELETION, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, LOST_EVERYWHERE,
+    NEVER_CATCHES_UP, SLOW_CATCH_UP, UNSAFE_STOP,
 };
 use crate::text::numbers::percent;
 
@@ -125,6 +125,7 @@ pub(crate) fn of(
     scenario: &Scenario,
     finished: &Finished,
     impact: &Impact,
+    survival: Survival,
     consumption: &Consumption,
     slow: Option<SlowWrites>,
     table: &CauseTable,
@@ -142,7 +143,7 @@ pub(crate) fn of(
     }
 
     // Findings are later sorted by status alone, so the order below decides which of the worst is the headline.
-    list.data_loss();
+    list.data_loss(survival);
     list.all.extend(rejections::effects(scenario));
     list.all.extend(steps::problems(impact));
     if finished.judgement.recovery.is_none() {
@@ -222,13 +223,20 @@ impl Effects<'_> {
         self.all.push(Finding::lasting(kind, length, text));
     }
 
-    fn data_loss(&mut self) {
+    fn data_loss(&mut self, survival: Survival) {
         let impact = self.impact;
         let lost = self.impact.summary.lost;
         if lost.records > 0 {
             let records = many(lost.records, "acknowledged record");
             let partitions = many(lost.partitions, "partition");
-            self.add(Kind::LostRecords, format!("{records} lost in {partitions}{}", self.clusters_with_loss()));
+            let copies = match survival {
+                Survival { lost_copies: 0, .. } => String::new(),
+                Survival { lost_everywhere: 0, .. } => " (another cluster has a copy of each)".to_owned(),
+                Survival { lost_everywhere, .. } => {
+                    format!(" (another cluster has a copy of all but {})", grouped(lost_everywhere))
+                }
+            };
+            self.add(Kind::LostRecords, format!("{records} lost in {partitions}{}{copies}", self.clusters_with_loss()));
         }
 
         let readers: BTreeSet<String> = impact.skips.iter().map(|skip| skip.reader.name(&self.deployment)).collect();
@@ -238,9 +246,12 @@ impl Effects<'_> {
             self.add(Kind::SkippedRecords, format!("{readers} skipped {records} and never read them"));
         }
 
-        let copies = lost_copies(impact);
-        if copies > 0 {
-            let records = many(copies, "acknowledged record");
+        if survival.lost_everywhere > 0 && !self.scenario.mirrors.is_empty() {
+            let records = many(survival.lost_everywhere, "acknowledged record");
+            self.add(LOST_EVERYWHERE, format!("no cluster has {records}"));
+        }
+        if survival.lost_copies > 0 {
+            let records = many(survival.lost_copies, "acknowledged record");
             self.add(
                 LOST_COPIES,
                 format!("the logs{} lack {records}, which another cluster has", self.clusters_with_loss()),

@@ -10,9 +10,9 @@ use faultline_invariants::Lag;
 use faultline_scenario::mirror::Mirror;
 use faultline_types::time::{Instant, Span};
 
-use super::{Lead, Summary};
+use super::{LOSSES, Lead, Summary};
 use crate::result::answer::Status;
-use crate::result::{Kind, LOST_COPIES, RunResult};
+use crate::result::{Kind, RunResult};
 use crate::text::incidents::Incident;
 
 /// Smallest lag that counts as growing. A lossy link causes shorter ones that go away by themselves.
@@ -138,16 +138,21 @@ impl Summary<'_> {
         let first = &result.findings()[0];
         let reread: u64 = result.moves.iter().map(|moved| moved.reread).sum();
 
-        let (clause, symptom) = match first.kind {
-            LOST_COPIES => (format!("{}, and writes resumed in {target}", first.text), Some(Symptom::LostRecords)),
+        match first.kind {
+            Kind::LostRecords if result.survival.lost_everywhere == 0 => Some(Lead {
+                clause: format!("{}, and writes resumed in {target}", first.text),
+                covers: LOSSES.to_vec(),
+                symptom: Some(Symptom::LostRecords),
+            }),
             // Every group is a few seconds late when it forms in another cluster.
             Kind::ConsumerDelay if first.status == Status::Pass && reread > 0 => {
                 let back = if failover.failback.is_some() { " and back" } else { "" };
-                (format!("consumers read {} again after the failover to {target}{back}", many(reread, "record")), None)
+                let records = many(reread, "record");
+                let clause = format!("consumers read {records} again after the failover to {target}{back}");
+                Some(Lead { clause, covers: vec![first.kind], symptom: None })
             }
-            _ => return None,
-        };
-        Some(Lead { clause, covers: vec![first.kind], symptom })
+            _ => None,
+        }
     }
 
     /// Describes what the standby had at a failover, and what each application missed or repeated.

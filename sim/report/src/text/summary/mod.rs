@@ -35,10 +35,12 @@ use crate::result::limits::FAIL_ON_DEGRADED;
 use crate::result::marks::Mark;
 use crate::result::stated::StatedLimit;
 use crate::result::{
-    CRASH_LOOP, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, RunResult, UNSAFE_STOP, causes,
-    failed_symptom, failure, open_outages,
+    CRASH_LOOP, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, LOST_EVERYWHERE, RunResult,
+    UNSAFE_STOP, causes, failed_symptom, failure, open_outages,
 };
 
+/// The findings that the sentence on lost records states.
+const LOSSES: [Kind; 3] = [Kind::LostRecords, LOST_COPIES, LOST_EVERYWHERE];
 /// Most incidents in a sentence, and in the list of faults. The others are counted.
 const MAX_BLAMED: usize = 2;
 const MAX_LISTED: usize = 8;
@@ -365,12 +367,13 @@ impl<'a> Summary<'a> {
         let loss = result.findings().iter().find(|finding| finding.kind == Kind::LostRecords);
 
         if failed.is_none()
+            && self.completed_failover(result).is_none()
             && let Some(loss) = loss
         {
             let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
             let mut lead = Lead {
                 clause: loss.text.clone(),
-                covers: [of_violation, vec![loss.kind]].concat(),
+                covers: [&of_violation[..], &LOSSES].concat(),
                 symptom: Some(symptom),
             };
             if first.kind == Kind::Limit
@@ -536,7 +539,7 @@ fn has(result: &RunResult, kind: Kind) -> bool {
 
 /// Returns whether the run shows that no record, offset or metadata was lost or skipped.
 fn has_no_loss(result: &RunResult) -> bool {
-    let losses = [Kind::SkippedRecords, Kind::LostMetadata, Kind::LostOffsets, Kind::BrokenTransactions, LOST_COPIES];
+    let losses = [Kind::SkippedRecords, Kind::LostMetadata, Kind::LostOffsets, Kind::BrokenTransactions];
     has(result, Kind::NoLoss) && !losses.into_iter().any(|kind| has(result, kind))
 }
 
