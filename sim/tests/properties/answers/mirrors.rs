@@ -6,6 +6,7 @@ use std::path::Path;
 use models::random::{Purpose, Random, named};
 use serde_json::Value;
 
+use super::gates::Gate;
 use super::phrases::Phrase;
 use super::question::{Answer, Question, list, number, word};
 use super::{Checked, Outcome};
@@ -23,6 +24,12 @@ const FAULTS: &[&str] = &[
     "pause mirror-east-west-1",
     "kill east.broker1",
     "kill west.broker1",
+];
+const DISASTERS: &[&str] = &[
+    "lose-disk CLUSTER.broker1 CLUSTER.broker2 CLUSTER.broker3 for 5s",
+    "kill CLUSTER.broker1 CLUSTER.broker2 forever",
+    "host-crash CLUSTER for 20s",
+    "host-crash CLUSTER forever",
 ];
 
 pub(super) fn question(seed: u64) -> Question {
@@ -61,6 +68,25 @@ pub(super) fn question(seed: u64) -> Question {
             add("host-crash east forever".to_owned(), random);
         }
         add("fail-over west".to_owned(), random);
+    }
+    question
+}
+
+/// Returns a question with gates, in which one of the clusters may also lose its records or its quorum.
+pub(super) fn gated_question(seed: u64) -> Question {
+    let random = &mut Random::new(seed, Purpose::Schedule, named("gated mirrors"));
+    let mut question = question(seed);
+    question.gates = Gate::generate(random);
+
+    if random.chance(1, 2) {
+        let at_ms = question.faults.last().expect("it has a fault").at_ms + random.within(2_000, 60_000);
+        let cluster = random.pick(&["east", "east", "west"]);
+        let text = random.pick(DISASTERS).replace("CLUSTER", cluster);
+        question.faults.push(Phrase { text, at_ms });
+        // A limit on losses is the gate that a user would set against such a fault.
+        if random.chance(1, 2) {
+            question.gates = vec![Gate::Lost];
+        }
     }
     question
 }
@@ -187,7 +213,9 @@ pub(super) fn check_failover(question: &Question, answer: &Answer) -> Checked {
     let moved: &Value = &answer.summary()["moves"][0];
     ensure!(moved["skipped"] == skipped && moved["reread"] == reread, "{skipped} skipped, {reread} reread: {moved}");
     ensure!(answer.figure("skipped_records") == skipped, "{skipped} were skipped: {}", answer.headline());
-    ensure!(answer.figure("lost_records") <= unmirrored, "{unmirrored} have no copy: {}", answer.headline());
+    let [lost, copies, everywhere] = ["lost_records", "lost_copies", "lost_everywhere"].map(|name| answer.figure(name));
+    ensure!(everywhere <= unmirrored, "{unmirrored} have no copy: {}", answer.headline());
+    ensure!(lost == copies + everywhere, "{copies} and {everywhere} do not add up: {}", answer.headline());
     Ok(Outcome::Holds)
 }
 

@@ -14,6 +14,7 @@ mod phrases;
 mod probes;
 mod question;
 mod quiet;
+mod releases;
 mod restarts;
 mod sizes;
 

@@ -115,7 +115,11 @@ impl Question {
 
     /// Returns the program, set not to search for fixes.
     pub(super) fn program(&self) -> Command {
-        let mut sim = env::var_os("ANSWERS_PROGRAM").map_or_else(program, Command::new);
+        self.prepare(env::var_os("ANSWERS_PROGRAM").map_or_else(program, Command::new))
+    }
+
+    /// Like [`Self::program`], for any build.
+    pub(super) fn prepare(&self, mut sim: Command) -> Command {
         sim.current_dir(&self.directory).env_remove("GITHUB_ACTIONS").env(FIX_RERUNS, "0");
         sim
     }

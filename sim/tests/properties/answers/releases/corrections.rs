@@ -1,0 +1,93 @@
+//! The corrections that may change a status between releases.
+//!
+//! List one only if the earlier status was wrong, and make its condition as narrow as the correction. Anything else
+//! that changes a status is a break, and must be undone.
+
+use serde_json::Value;
+
+use super::{Change, Reply};
+use crate::properties::answers::gates::Gate;
+use crate::properties::answers::question::list;
+
+pub(super) struct Correction {
+    /// The first version with the corrected result.
+    version: Version,
+    /// Words from the entry that announces it, in that version's section of the changelog.
+    pub(super) entry: &'static str,
+    pub(super) explains: fn(&Change<'_>) -> bool,
+}
+
+/// The major, minor and patch number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Version([u32; 3]);
+
+const CORRECTIONS: &[Correction] = &[
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "a cluster that had lost its quorum",
+        explains: |change| {
+            let is_at_end = |line: &&Value| line["expectation"].as_str().is_some_and(|name| name.contains("at_end."));
+            let was_checked = change.old.of_type("expectation").any(|line| is_at_end(&line));
+            let is_missed = change.new.of_type("expectation").filter(is_at_end).any(|line| line["met"] == false);
+            !was_checked && is_missed && change.new.status.verdict == "fail"
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "lost records of which another cluster had a copy",
+        explains: |change| {
+            let has_limit = change.question.gates.iter().any(|gate| matches!(gate, Gate::Lost));
+            has_limit && has_effect(&change.new, "lost-copies") && change.new.status.verdict == "fail"
+        },
+    },
+    Correction {
+        version: Version([0, 1, 5]),
+        entry: "misses limits on outages, availability and failed sends",
+        explains: |change| {
+            !list(&change.new.line("summary")["open_outages"]).is_empty() && change.new.status.verdict == "fail"
+        },
+    },
+    Correction {
+        version: Version([0, 1, 5]),
+        entry: "with the finding `unsafe-stop`",
+        explains: |change| change.old.status.verdict == "pass" && has_effect(&change.new, "unsafe-stop"),
+    },
+    Correction {
+        version: Version([0, 1, 5]),
+        entry: "MirrorMaker workers and start-up times",
+        explains: |change| {
+            let restarts_worker = |text: &str| text.starts_with("stop mirror-") || text.starts_with("kill mirror-");
+            change.question.faults.iter().any(|fault| restarts_worker(&fault.text))
+                && change.old.status.verdict == "pass"
+                && has_effect(&change.new, "mirror-lag")
+        },
+    },
+];
+
+/// Returns the corrections that a version does not have yet.
+pub(super) fn since(version: Version) -> Vec<&'static Correction> {
+    CORRECTIONS.iter().filter(|correction| correction.version > version).collect()
+}
+
+impl Version {
+    pub(super) fn parse(text: &str) -> Self {
+        let numbers: Option<Vec<u32>> = text.split('.').map(|number| number.parse().ok()).collect();
+        let numbers = numbers.and_then(|numbers| numbers.try_into().ok());
+        Self(numbers.unwrap_or_else(|| panic!("the version is `{text}`; expected one such as 0.1.5")))
+    }
+}
+
+fn has_effect(reply: &Reply, id: &str) -> bool {
+    list(&reply.line("summary")["effects"]).iter().any(|effect| effect["id"] == id)
+}
+
+#[test]
+fn the_changelog_announces_each_correction() {
+    let changelog = include_str!("../../../../../CHANGELOG.md");
+    for Correction { version, entry, .. } in CORRECTIONS {
+        let mut sections = changelog.split("\n## ").skip(1);
+        let section = sections.find(|section| Version::parse(section.split(' ').next().unwrap()) == *version);
+        let words = Vec::from_iter(section.unwrap_or_default().split_whitespace());
+        assert!(words.join(" ").contains(entry), "the section of {version:?} does not say \"{entry}\"");
+    }
+}
