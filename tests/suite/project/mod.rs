@@ -2,3 +2,4 @@
 
 mod own_test;
 mod tidy;
+mod versions;
