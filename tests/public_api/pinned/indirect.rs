@@ -1,4 +1,4 @@
-// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 5401bd1a by tests/public_api/generator/pin.py. Do not edit.
 
 use crate::any;
 fn faultline_analysis__impact__consumption__MirrorProgress() {
@@ -68,6 +68,18 @@ fn faultline_campaigns__fuzz__scored__ScoredEvent() {
     { fn pin(it: Box<faultline_campaigns::fuzz::scored::ScoredEvent>) -> Box<impl ?Sized + Send + Sync + Unpin + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin(it: Box<sim::fuzz::campaign::CampaignEvent>) -> Box<impl ?Sized + std::convert::From<faultline_campaigns::fuzz::scored::ScoredEvent>> { it } }
 }
+fn faultline_campaigns__fuzz__sweep__SweepRunner() {
+    use faultline_campaigns::fuzz::sweep::SweepRunner as It;
+    let _: fn(sim::kernel::QueueKind) -> faultline_campaigns::fuzz::sweep::SweepRunner = <faultline_campaigns::fuzz::sweep::SweepRunner>::new;
+    let _: fn(faultline_campaigns::fuzz::sweep::SweepRunner) -> String = <faultline_campaigns::fuzz::sweep::SweepRunner>::text;
+    { fn pin(it: Box<faultline_campaigns::fuzz::sweep::SweepRunner>) -> Box<impl ?Sized + Send + Sync + Unpin + sim::fuzz::case::Runner<World = ()> + std::default::Default + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_campaigns__fuzz__task__InvalidTask() {
+    use faultline_campaigns::fuzz::task::InvalidTask as It;
+    fields!(It { 0: String });
+    all_fields!("faultline_campaigns::fuzz::task::InvalidTask", It(_), It { ..any() });
+    { fn pin(it: Box<faultline_campaigns::fuzz::task::InvalidTask>) -> Box<impl ?Sized + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
 fn faultline_campaigns__fuzz__triage__Gated() {
     use faultline_campaigns::fuzz::triage::Gated as It;
     { fn pin<R>(_: &faultline_campaigns::fuzz::triage::Gated::<R>) { fields!(It::<R> { inner: R, gates: faultline_report::report::gates::Gates }); } }
@@ -134,17 +146,44 @@ fn faultline_engine__kernel__waits__Tee() {
     { fn pin<'a, A: std::fmt::Debug, B: std::fmt::Debug>(it: Box<faultline_engine::kernel::waits::Tee<'a, A, B>>) -> Box<impl ?Sized + std::fmt::Debug> { it } }
     { fn pin<'block, A: sim::kernel::Observer, B: sim::kernel::Observer>(it: Box<faultline_engine::kernel::waits::Tee<'block, A, B>>) -> Box<impl ?Sized + sim::kernel::Observer> { it } }
 }
-fn faultline_report__page__Item() {
-    use faultline_report::page::Item as It;
-    fields!(It { text: String, status: Option<sim::report::answer::Status>, at: Option<f64> });
-    all_fields!("faultline_report::page::Item", It { text: _, status: _, at: _ }, It { ..any() });
-    { fn pin(it: Box<faultline_report::page::Item>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+fn faultline_harness__fixture__Error() {
+    use faultline_harness::fixture::Error as It;
+    fields!(It::Input { 0: String });
+    fields!(It::Internal { 0: String });
+    all_variants!("faultline_harness::fixture::Error", It::Input(_), It::Internal(_));
+    { fn pin(it: Box<faultline_harness::fixture::Error>) -> Box<impl ?Sized + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
-fn faultline_report__page__Row() {
-    use faultline_report::page::Row as It;
-    fields!(It { label: &'static str, collapsed: bool, items: Vec<faultline_report::page::Item> });
-    all_fields!("faultline_report::page::Row", It { label: _, collapsed: _, items: _ }, It { ..any() });
-    { fn pin(it: Box<faultline_report::page::Row>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+fn faultline_kubernetes__error__Error() {
+    use faultline_kubernetes::error::Error as It;
+    fields!(It::Input { 0: String });
+    fields!(It::Internal { 0: anyhow::Error });
+    all_variants!("faultline_kubernetes::error::Error", It::Input(_), It::Internal(_));
+    { fn pin(it: Box<faultline_kubernetes::error::Error>) -> Box<impl ?Sized + Send + Sync + Unpin + std::convert::From<anyhow::Error> + std::convert::From<faultline_campaigns::fuzz::task::InvalidTask> + std::convert::From<std::io::Error> + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_record__writer__ledger__Collision() {
+    use faultline_record::writer::ledger::Collision as It;
+    fields!(It::Input { output: String, input: std::path::PathBuf });
+    fields!(It::Outputs { 0: String, 1: String });
+    all_variants!("faultline_record::writer::ledger::Collision", It::Input { output: _, input: _ }, It::Outputs(_, _));
+    { fn pin(it: Box<faultline_record::writer::ledger::Collision>) -> Box<impl ?Sized + Send + Sync + Unpin + std::error::Error + std::fmt::Debug + std::fmt::Display + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_report__hosted__Code() {
+    use faultline_report::hosted::Code as It;
+    let _: fn(&scenarios::Scenario) -> Option<faultline_report::hosted::Code> = <faultline_report::hosted::Code>::of;
+    let _: fn(&faultline_report::hosted::Code) -> Vec<String> = <faultline_report::hosted::Code>::lines;
+    { fn pin(it: Box<faultline_report::hosted::Code>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_report__html__Item() {
+    use faultline_report::html::Item as It;
+    fields!(It { text: String, status: Option<sim::report::answer::Status>, at: Option<f64> });
+    all_fields!("faultline_report::html::Item", It { text: _, status: _, at: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_report::html::Item>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_report__html__Row() {
+    use faultline_report::html::Row as It;
+    fields!(It { label: &'static str, collapsed: bool, items: Vec<faultline_report::html::Item> });
+    all_fields!("faultline_report::html::Row", It { label: _, collapsed: _, items: _ }, It { ..any() });
+    { fn pin(it: Box<faultline_report::html::Row>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
 fn faultline_report__report__failover__Failover() {
     use faultline_report::report::failover::Failover as It;
@@ -203,7 +242,7 @@ fn faultline_report__report__scorecard__MoreMetrics() {
     let _: fn(&faultline_report::report::scorecard::MoreMetrics) -> String = <faultline_report::report::scorecard::MoreMetrics>::read_outage_text;
     let _: fn(&faultline_report::report::scorecard::MoreMetrics, &mut serde_json::Value) = <faultline_report::report::scorecard::MoreMetrics>::add_to;
     { fn pin(it: Box<faultline_report::report::scorecard::MoreMetrics>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
-    { fn pin<'de>(it: Box<faultline_report::report::scorecard::MoreMetrics>) -> Box<impl ?Sized + serde::Deserialize<'de>> where faultline_report::report::scorecard::MoreMetrics: std::default::Default { it } }
+    { fn pin<'de>(it: Box<faultline_report::report::scorecard::MoreMetrics>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
 }
 fn faultline_report__report__scorecard__Scorecard() {
     use faultline_report::report::scorecard::Scorecard as It;
@@ -255,7 +294,7 @@ fn faultline_report__result__Kind() {
 }
 fn faultline_report__result__RunResult() {
     use faultline_report::result::RunResult as It;
-    fields!(It { causes: Vec<replay::impact::Cause>, minor_causes: Vec<replay::impact::Cause>, bugs: Vec<models::defect::Defect>, fixes: Vec<String>, rerun_notes: Vec<String>, not_simulated: Vec<String>, recovery: Option<models::time::Span>, impact: replay::impact::Impact, mirrors: Vec<faultline_analysis::impact::consumption::MirrorProgress>, failover: Option<faultline_report::report::failover::Failover>, review: faultline_analysis::impact::served::Review, topics: replay::timeline::topics::TopicNames, guests: Option<sim::report::guest_metrics::GuestMetrics> });
+    fields!(It { causes: Vec<replay::impact::Cause>, minor_causes: Vec<replay::impact::Cause>, bugs: Vec<models::defect::Defect>, fixes: Vec<String>, rerun_notes: Vec<String>, not_simulated: Vec<String>, recovery: Option<models::time::Span>, impact: replay::impact::Impact, mirrors: Vec<faultline_analysis::impact::consumption::MirrorProgress>, failover: Option<faultline_report::report::failover::Failover>, review: faultline_analysis::impact::served::Review, topics: replay::timeline::topics::TopicNames, guests: Option<sim::report::guest_metrics::GuestMetrics>, code: Option<faultline_report::hosted::Code> });
     let _: fn(&scenarios::Scenario, &sim::run::Finished, replay::impact::Recorder) -> faultline_report::result::RunResult = <faultline_report::result::RunResult>::new;
     let _: fn(sim::run::Run) -> (sim::run::Finished, faultline_report::result::RunResult) = <faultline_report::result::RunResult>::of_run;
     let _: fn(&faultline_report::result::RunResult) -> sim::report::answer::Status = <faultline_report::result::RunResult>::status;
@@ -311,6 +350,18 @@ fn faultline_scenario__operation__migration__Mistake() {
     let _: fn(faultline_scenario::operation::migration::Mistake) -> &'static str = <faultline_scenario::operation::migration::Mistake>::word;
     { fn pin(it: Box<faultline_scenario::operation::migration::Mistake>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::cmp::Ord + std::cmp::PartialOrd + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_scenario::operation::migration::Mistake>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__draw__Table() {
+    { fn pin<T: faultline_types::draw::Table>(it: T) -> impl std::default::Default { it } }
+    { struct It<Own>(Own);
+      impl<Own> faultline_types::draw::Table for It<Own> where Self: std::default::Default { fn assign(self: &mut Self, name: &str, value: &str) -> std::result::Result<(), models::options::OptionError> { any() } fn current(self: &Self) -> Vec<(&'static str, String)> { any() } } }
+    { fn pin(it: Box<models::kafka::config::BrokerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
+    { fn pin(it: Box<models::kafka::config::ConsumerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
+    { fn pin(it: Box<models::kafka::config::ProducerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
+    { fn pin(it: Box<models::kafka::connect::ConnectConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
+    { fn pin(it: Box<models::kafka::connect::SourceWorkerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
+    { fn pin(it: Box<models::kafka::kraft::config::QuorumConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
+    { fn pin(it: Box<models::zk::config::ZooKeeperConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
 }
 fn faultline_types__guest__Detail() {
     use faultline_types::guest::Detail as It;
@@ -530,6 +581,24 @@ fn faultline_types__kafka__cleanup__messages__TimestampSearch() {
     all_fields!("faultline_types::kafka::cleanup::messages::TimestampSearch", It { partition: _, current_leader_epoch: _, since: _ }, It { ..any() });
     { fn pin(it: Box<faultline_types::kafka::cleanup::messages::TimestampSearch>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_types::kafka::cleanup::messages::TimestampSearch>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__kafka__connect__MirrorMode() {
+    use faultline_types::kafka::connect::MirrorMode as It;
+    all_variants!("faultline_types::kafka::connect::MirrorMode", It::Dedicated, It::Connect, _);
+    { fn pin(it: Box<faultline_types::kafka::connect::MirrorMode>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + models::options::OptionValue + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::connect::MirrorMode>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__kafka__connect__SyncLocation() {
+    use faultline_types::kafka::connect::SyncLocation as It;
+    all_variants!("faultline_types::kafka::connect::SyncLocation", It::Source, It::Target, _);
+    { fn pin(it: Box<faultline_types::kafka::connect::SyncLocation>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + models::options::OptionValue + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::connect::SyncLocation>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__kafka__connect__Tolerance() {
+    use faultline_types::kafka::connect::Tolerance as It;
+    all_variants!("faultline_types::kafka::connect::Tolerance", It::None, It::All, _);
+    { fn pin(it: Box<faultline_types::kafka::connect::Tolerance>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + models::options::OptionValue + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::kafka::connect::Tolerance>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
 }
 fn faultline_types__kafka__constraints__Constraints() {
     use faultline_types::kafka::constraints::Constraints as It;
@@ -843,6 +912,26 @@ fn faultline_types__kafka__tools__ToolResponse() {
     { fn pin(it: Box<faultline_types::kafka::tools::ToolResponse>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin(it: Box<models::kafka::protocol::Response>) -> Box<impl ?Sized + std::convert::From<faultline_types::kafka::tools::ToolResponse>> { it } }
 }
+fn faultline_types__opaque__StoredCode() {
+    use faultline_types::opaque::StoredCode as It;
+    { fn pin(it: Box<faultline_types::opaque::StoredCode>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::opaque::StoredCode>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__opaque__StoredEvent() {
+    use faultline_types::opaque::StoredEvent as It;
+    { fn pin(it: Box<faultline_types::opaque::StoredEvent>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::opaque::StoredEvent>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__opaque__StoredLogs() {
+    use faultline_types::opaque::StoredLogs as It;
+    { fn pin(it: Box<faultline_types::opaque::StoredLogs>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::opaque::StoredLogs>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
+fn faultline_types__opaque__StoredSupervision() {
+    use faultline_types::opaque::StoredSupervision as It;
+    { fn pin(it: Box<faultline_types::opaque::StoredSupervision>) -> Box<impl ?Sized + Clone + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::default::Default + std::fmt::Debug + std::hash::Hash + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin<'de>(it: Box<faultline_types::opaque::StoredSupervision>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
+}
 fn faultline_types__packed__Row() {
     { fn pin<T: faultline_types::packed::Row>(it: T) -> impl Copy { it } }
     { fn pin<T: faultline_types::packed::Row>(it: T::Columns) -> impl std::default::Default + std::convert::AsRef<[u64]> + std::convert::AsMut<[u64]> { it } }
@@ -941,6 +1030,8 @@ fn faultline_types__waits__Facts() {
     { fn pin(_: &dyn faultline_types::waits::Facts) {} }
     { struct It<Own>(Own);
       impl<Own> faultline_types::waits::Facts for It<Own> where Self:  { fn writer(self: &Self, client: models::id::ProcessId, partition: models::id::TopicPartition) -> Option<faultline_types::waits::Request> { any() } fn reader(self: &Self, client: models::id::ProcessId, partition: models::id::TopicPartition) -> Option<faultline_types::waits::Read> { any() } fn member_id(self: &Self, consumer: models::id::ProcessId) -> Option<models::id::MemberId> { any() } fn replica(self: &Self, broker: models::id::ProcessId, partition: models::id::TopicPartition) -> faultline_types::waits::Replica { any() } fn delayed_produce(self: &Self, broker: models::id::ProcessId, client: models::id::ProcessId) -> Option<models::id::TopicPartition> { any() } fn coordinator(self: &Self, broker: models::id::ProcessId, group: &models::id::Group, partition: models::id::TopicPartition) -> Option<faultline_types::waits::Coordinator> { any() } fn connection(self: &Self, from: models::id::ProcessId, to: models::id::ProcessId) -> faultline_types::waits::Connection { any() } fn cpu(self: &Self, process: models::id::ProcessId) -> Option<faultline_types::waits::Delay> { any() } fn disk(self: &Self, process: models::id::ProcessId) -> Option<faultline_types::waits::Delay> { any() } } }
+    { struct It<Own>(Own);
+      impl<Own> faultline_types::waits::Facts for It<Own> where Self:  { fn writer(self: &Self, client: models::id::ProcessId, partition: models::id::TopicPartition) -> Option<faultline_types::waits::Request> { any() } fn reader(self: &Self, client: models::id::ProcessId, partition: models::id::TopicPartition) -> Option<faultline_types::waits::Read> { any() } fn member_id(self: &Self, consumer: models::id::ProcessId) -> Option<models::id::MemberId> { any() } fn replica(self: &Self, broker: models::id::ProcessId, partition: models::id::TopicPartition) -> faultline_types::waits::Replica { any() } fn delayed_produce(self: &Self, broker: models::id::ProcessId, client: models::id::ProcessId) -> Option<models::id::TopicPartition> { any() } fn coordinator(self: &Self, broker: models::id::ProcessId, group: &models::id::Group, partition: models::id::TopicPartition) -> Option<faultline_types::waits::Coordinator> { any() } fn connection(self: &Self, from: models::id::ProcessId, to: models::id::ProcessId) -> faultline_types::waits::Connection { any() } fn cpu(self: &Self, process: models::id::ProcessId) -> Option<faultline_types::waits::Delay> { any() } fn disk(self: &Self, process: models::id::ProcessId) -> Option<faultline_types::waits::Delay> { any() } fn copies(self: &Self) -> &(dyn std::any::Any) { any() } } }
 }
 fn faultline_types__waits__Inspector() {
     { fn pin(_: &dyn faultline_types::waits::Inspector) {} }
@@ -985,4 +1076,10 @@ fn faultline_types__waits__Request() {
     fields!(It::ProducerId { 0: Option<models::id::ProcessId> });
     all_variants!("faultline_types::waits::Request", It::Broker(_), It::Stranded(_), It::Saturated(_), It::Backoff(_, _), It::Metadata(_), It::Bootstrap(_), It::ProducerId(_));
     { fn pin(it: Box<faultline_types::waits::Request>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
+fn faultline_validation__bridge__own_cluster__Misfit() {
+    use faultline_validation::bridge::own_cluster::Misfit as It;
+    fields!(It { 0: String });
+    all_fields!("faultline_validation::bridge::own_cluster::Misfit", It(_), It { ..any() });
+    { fn pin(it: Box<faultline_validation::bridge::own_cluster::Misfit>) -> Box<impl ?Sized + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }

@@ -1,4 +1,4 @@
-// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 5401bd1a by tests/public_api/generator/pin.py. Do not edit.
 
 paths!(faultline_guest: Builder Check CheckError Failure Guests IpVersion Operation Phase Result Scenario Sim ToIpAddr ToIpAddrs ToSocketAddrs announce count duration elapsed established_tcp_stream_count established_tcp_stream_count_on event gauge hold in_simulation invariant lookup lookup_many measure name option partition partition_oneway peers phase random reached release repair repair_oneway resign reverse_lookup sim_elapsed since_epoch terminated with_shared);
 paths!(faultline_guest::net: Connector TcpListener TcpStream UdpSocket lookup_host);

@@ -1,4 +1,4 @@
-// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 5401bd1a by tests/public_api/generator/pin.py. Do not edit.
 
 use crate::any;
 fn replay__base__is_path() {

@@ -1,4 +1,4 @@
-// @generated from 24b14831 by tests/public_api/generator/pin.py. Do not edit.
+// @generated from 5401bd1a by tests/public_api/generator/pin.py. Do not edit.
 
 use crate::any;
 fn sim__Check() {
@@ -208,7 +208,7 @@ fn sim__cli__Failure() {
     fields!(It::Input { 0: String });
     fields!(It::Internal { 0: anyhow::Error });
     all_variants!("sim::cli::Failure", It::Input(_), It::Internal(_));
-    { fn pin(it: Box<sim::cli::Failure>) -> Box<impl ?Sized + Send + Sync + Unpin + std::convert::From<anyhow::Error> + std::convert::From<faultline_audit::Error> + std::convert::From<sim::fuzz::merge::MergeError> + std::convert::From<sim::fuzz::store::StoreError> + std::convert::From<std::io::Error> + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin(it: Box<sim::cli::Failure>) -> Box<impl ?Sized + Send + Sync + Unpin + std::convert::From<anyhow::Error> + std::convert::From<faultline_audit::Error> + std::convert::From<faultline_campaigns::fuzz::task::InvalidTask> + std::convert::From<faultline_harness::fixture::Error> + std::convert::From<faultline_kubernetes::error::Error> + std::convert::From<faultline_record::writer::ledger::Collision> + std::convert::From<faultline_validation::bridge::own_cluster::Misfit> + std::convert::From<sim::fuzz::merge::MergeError> + std::convert::From<sim::fuzz::store::StoreError> + std::convert::From<std::io::Error> + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
 fn sim__cli__args__Cli() {
     use sim::cli::args::Cli as It;
@@ -1432,6 +1432,7 @@ fn sim__fuzz__case__Runner() {
       impl<Own, World> sim::fuzz::case::Runner for It<Own, World> where Self: Sync, World:  { type World = World; fn start_up(self: &Self, scenario: &std::sync::Arc<scenarios::Scenario>, seed: u64, watcher: &mut (impl sim::kernel::Observer)) -> Self::World { any() } fn run(self: &Self, warmed_up: &Self::World, case: &scenarios::swarm::Case, watcher: &mut (impl sim::kernel::Observer), on_checkpoint: &mut (dyn std::ops::FnMut(replay::record::Checkpoint) -> std::ops::ControlFlow<()>)) -> sim::run::Finished { any() } } }
     { struct It<Own, World>(Own, World);
       impl<Own, World> sim::fuzz::case::Runner for It<Own, World> where Self: Sync, World:  { type World = World; fn start_up(self: &Self, scenario: &std::sync::Arc<scenarios::Scenario>, seed: u64, watcher: &mut (impl sim::kernel::Observer)) -> Self::World { any() } fn run(self: &Self, warmed_up: &Self::World, case: &scenarios::swarm::Case, watcher: &mut (impl sim::kernel::Observer), on_checkpoint: &mut (dyn std::ops::FnMut(replay::record::Checkpoint) -> std::ops::ControlFlow<()>)) -> sim::run::Finished { any() } fn run_measured(self: &Self, warmed_up: &Self::World, case: &scenarios::swarm::Case, watcher: &mut (impl sim::kernel::Observer), on_checkpoint: &mut (dyn std::ops::FnMut(replay::record::Checkpoint) -> std::ops::ControlFlow<()>)) -> (sim::run::Finished, Option<sim::report::answer::Metrics>) { any() } fn run_scored(self: &Self, warmed_up: &Self::World, case: &scenarios::swarm::Case, watcher: &mut (impl sim::kernel::Observer), on_checkpoint: &mut (dyn std::ops::FnMut(replay::record::Checkpoint) -> std::ops::ControlFlow<()>)) -> (sim::run::Finished, Option<faultline_report::report::scorecard::Scorecard>) { any() } fn gates(self: &Self) -> Option<&faultline_report::report::gates::Gates> { any() } } }
+    { fn pin(it: Box<faultline_campaigns::fuzz::sweep::SweepRunner>) -> Box<impl ?Sized + sim::fuzz::case::Runner<World = ()>> { it } }
     { fn pin(it: Box<sim::fuzz::case::Forks>) -> Box<impl ?Sized + sim::fuzz::case::Runner<World = sim::fuzz::case::StartedUp>> { it } }
     { fn pin<R: sim::fuzz::case::Runner>(it: Box<faultline_campaigns::fuzz::triage::Gated<R>>) -> Box<impl ?Sized + sim::fuzz::case::Runner<World = <R as sim::fuzz::case::Runner>::World>> { it } }
     { fn pin<R: sim::fuzz::case::Runner>(it: Box<sim::fuzz::measured::Measured<R>>) -> Box<impl ?Sized + sim::fuzz::case::Runner<World = (<R as sim::fuzz::case::Runner>::World, Option<replay::impact::Recorder>)>> { it } }
@@ -1976,7 +1977,7 @@ fn sim__page__Messages() {
 fn sim__page__Page() {
     use sim::page::Page as It;
     fields!(It { title: String, verdict: String, header: Option<_>, clean: bool, from: f64, quiet: f64, to: f64, broken: Vec<sim::page::ViolationMarker>, faults: Vec<_>, steps: Vec<_>, links: Vec<_>, lanes: Vec<_>, partitions: Vec<_>, plots: Vec<_>, causes: Vec<sim::page::Cause>, messages: sim::page::Messages, story: Vec<_>, commands: Vec<sim::page::Command> });
-    if let It { header: it, .. } = any() { has_type!(it.as_ref().unwrap().status, sim::report::answer::Status); has_type!(it.as_ref().unwrap().headline, String); has_type!(it.as_ref().unwrap().rows, Vec<faultline_report::page::Row>); }
+    if let It { header: it, .. } = any() { has_type!(it.as_ref().unwrap().status, sim::report::answer::Status); has_type!(it.as_ref().unwrap().headline, String); has_type!(it.as_ref().unwrap().rows, Vec<faultline_report::html::Row>); }
     if let It { faults: it, .. } = any() { has_type!(it[0].name, String); has_type!(it[0].text, String); has_type!(it[0].from, f64); has_type!(it[0].to, f64); has_type!(it[0].open, bool); has_type!(it[0].lanes, Vec<u16>); has_type!(it[0].network, Option<_>); has_type!(it[0].network.as_ref().unwrap().kind, _); has_type!(it[0].network.as_ref().unwrap().label, String); has_type!(it[0].network.as_ref().unwrap().paths, Vec<(Vec<u16>, Vec<u16>)>); has_type!(it[0].network.as_ref().unwrap().flap, Option<(f64, f64)>); }
     if let It { steps: it, .. } = any() { has_type!(it[0].name, String); has_type!(it[0].text, String); has_type!(it[0].planned, Option<f64>); has_type!(it[0].ran, Option<(f64, f64)>); has_type!(it[0].outcome, &'static str); }
     if let It { links: it, .. } = any() { has_type!(it[0].from, String); has_type!(it[0].to, String); has_type!(it[0].delay_ms, f64); }
@@ -2228,7 +2229,6 @@ fn sim__report__invariants__table() {
 }
 fn sim__report__json__JsonLines() {
     use sim::report::json::JsonLines as It;
-    { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &sim::report::outcome::Report, a3: Option<&str>, a4: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &sim::report::outcome::Report, Option<&str>, u8) = <sim::report::json::JsonLines<W>>::report; <sim::report::json::JsonLines<W>>::report(a0, a1, a2, a3, a4) } }
     { fn pin<W: std::io::Write>(a0: W) -> sim::report::json::JsonLines<W> { let _: fn(W) -> sim::report::json::JsonLines<W> = <sim::report::json::JsonLines<W>>::new; <sim::report::json::JsonLines<W>>::new(a0) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &scenarios::Scenario, a2: &scenarios::deployment::Deployment, a3: scenarios::Seeds, a4: &scenarios::schedule::Schedule, a5: &[String]) { let _: fn(&mut sim::report::json::JsonLines<W>, &scenarios::Scenario, &scenarios::deployment::Deployment, scenarios::Seeds, &scenarios::schedule::Schedule, &[String]) = <sim::report::json::JsonLines<W>>::run; <sim::report::json::JsonLines<W>>::run(a0, a1, a2, a3, a4, a5) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &str, a2: &replay::timeline::figures::Summary, a3: &replay::verdict::checker::CheckResults) { let _: fn(&mut sim::report::json::JsonLines<W>, &str, &replay::timeline::figures::Summary, &replay::verdict::checker::CheckResults) = <sim::report::json::JsonLines<W>>::cluster; <sim::report::json::JsonLines<W>>::cluster(a0, a1, a2, a3) } }
@@ -2236,6 +2236,7 @@ fn sim__report__json__JsonLines() {
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &replay::timeline::figures::Summary, a3: Option<&str>, a4: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &replay::timeline::figures::Summary, Option<&str>, u8) = <sim::report::json::JsonLines<W>>::end; <sim::report::json::JsonLines<W>>::end(a0, a1, a2, a3, a4) } }
     { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &str, a3: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &str, u8) = <sim::report::json::JsonLines<W>>::not_reproducible; <sim::report::json::JsonLines<W>>::not_reproducible(a0, a1, a2, a3) } }
     { fn pin<W: std::io::Write>(a0: sim::report::json::JsonLines<W>) -> std::io::Result<()> { let _: fn(sim::report::json::JsonLines<W>) -> std::io::Result<()> = <sim::report::json::JsonLines<W>>::finish; <sim::report::json::JsonLines<W>>::finish(a0) } }
+    { fn pin<W: std::io::Write>(a0: &mut sim::report::json::JsonLines<W>, a1: &sim::run::Finished, a2: &sim::report::outcome::Report, a3: Option<&str>, a4: u8) { let _: fn(&mut sim::report::json::JsonLines<W>, &sim::run::Finished, &sim::report::outcome::Report, Option<&str>, u8) = <sim::report::json::JsonLines<W>>::report; <sim::report::json::JsonLines<W>>::report(a0, a1, a2, a3, a4) } }
     { fn pin<W: std::io::Write>(it: Box<sim::report::json::JsonLines<W>>) -> Box<impl ?Sized + sim::kernel::Observer> { it } }
     { fn pin<W>(it: Box<sim::report::json::JsonLines<W>>) -> Box<impl ?Sized + Send> where W: Send { it } }
     { fn pin<W>(it: Box<sim::report::json::JsonLines<W>>) -> Box<impl ?Sized + Sync> where W: Sync { it } }
@@ -2434,7 +2435,7 @@ fn sim__run__live__LiveRun() {
     { fn pin<'this>(a0: &'this sim::run::live::LiveRun) -> (impl std::iter::Iterator<Item = &'this scenarios::schedule::Timed>) { <sim::run::live::LiveRun>::active_faults(a0) } }
     let _: fn(&mut sim::run::live::LiveRun, &mut (dyn sim::kernel::Observer)) -> Vec<models::id::FaultId> = <sim::run::live::LiveRun>::heal;
     let _: fn(&sim::run::live::LiveRun, Vec<String>, Vec<String>, Vec<models::application::Backlog>) -> sim::run::live::Recording = <sim::run::live::LiveRun>::recording;
-    { fn pin(it: Box<sim::run::live::LiveRun>) -> Box<impl ?Sized + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+    { fn pin(it: Box<sim::run::live::LiveRun>) -> Box<impl ?Sized + Clone + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
 }
 fn sim__run__live__OPEN_ENDED() {
     has_type!(sim::run::live::OPEN_ENDED, models::time::Span);
