@@ -444,7 +444,7 @@ impl<'a> Hosts<'a> {
             match answer.lines.is_empty() {
                 true => self.hosts[host].is_rolled_back = clean.contains(&host),
                 false => {
-                    left.push(format!("{name}: not rolled back: {}. Run `sim bridge clean`", answer.lines.join("; ")))
+                    left.push(format!("{name}: not rolled back: {}. Run `sim bridge clean`", answer.lines.join("; ")));
                 }
             }
         }
