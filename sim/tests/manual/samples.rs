@@ -165,7 +165,8 @@ fn check_readme() {
 fn sample_output_is_what_the_program_prints() {
     let rewrites = env::var_os("MAKE_DOCS").is_some();
     let default = if rewrites || sweeps::enabled() { ".md" } else { QUICK_PAGE };
-    let selected = env::var("MANUAL_ONLY").unwrap_or_else(|_| default.to_owned());
+    let selected =
+        env::var_os("MANUAL_ONLY").map_or_else(|| default.to_owned(), |name| name.to_string_lossy().into_owned());
     let mut pages = pages();
     pages.retain(|(path, page)| path.ends_with(&selected) && blocks(page, "console").next().is_some());
     assert!(!pages.is_empty(), "no page that ends in {selected} has a sample");

@@ -210,6 +210,10 @@ class Checks:
             yield f"{{ fn pin{angled(bounds)}(_: &dyn {self.path}{constraints}) {{}} }}"
 
         required = [f"type {name} = {name};" for name in bounds]
+        for member in members:
+            if member.kind == "assoc_const" and member.inner["value"] is None:
+                # The implementation is generic and never used, so its constants are not evaluated.
+                required.append(f"const {member.name}: {self.syntax.type(member.inner['type'])} = panic!();")
         required += [self.method(method) for method in methods if not method.inner["has_body"]]
         provided = [self.method(method) for method in methods if method.inner["has_body"]]
         if has_inferred(" ".join(required)):

@@ -351,10 +351,19 @@ fn faultline_scenario__operation__migration__Mistake() {
     { fn pin(it: Box<faultline_scenario::operation::migration::Mistake>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + serde::Serialize + std::cmp::Ord + std::cmp::PartialOrd + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
     { fn pin<'de>(it: Box<faultline_scenario::operation::migration::Mistake>) -> Box<impl ?Sized + serde::Deserialize<'de>> { it } }
 }
+fn faultline_types__draw__Draw() {
+    use faultline_types::draw::Draw as It;
+    fields!(It::Always { 0: &'static [u64] });
+    fields!(It::OneOf { 0: &'static [&'static str] });
+    fields!(It::Between { 0: u64, 1: u64 });
+    fields!(It::Never { 0: &'static str });
+    all_variants!("faultline_types::draw::Draw", It::Always(_), It::OneOf(_), It::Between(_, _), It::Coupled, It::Never(_));
+    { fn pin(it: Box<faultline_types::draw::Draw>) -> Box<impl ?Sized + Clone + Copy + Eq + PartialEq + Send + Sync + Unpin + std::fmt::Debug + std::panic::RefUnwindSafe + std::panic::UnwindSafe> { it } }
+}
 fn faultline_types__draw__Table() {
     { fn pin<T: faultline_types::draw::Table>(it: T) -> impl std::default::Default { it } }
     { struct It<Own>(Own);
-      impl<Own> faultline_types::draw::Table for It<Own> where Self: std::default::Default { fn assign(self: &mut Self, name: &str, value: &str) -> std::result::Result<(), models::options::OptionError> { any() } fn current(self: &Self) -> Vec<(&'static str, String)> { any() } } }
+      impl<Own> faultline_types::draw::Table for It<Own> where Self: std::default::Default { const DRAWS: &'static [(&'static str, faultline_types::draw::Draw)] = panic!(); fn assign(self: &mut Self, name: &str, value: &str) -> std::result::Result<(), models::options::OptionError> { any() } fn current(self: &Self) -> Vec<(&'static str, String)> { any() } } }
     { fn pin(it: Box<models::kafka::config::BrokerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
     { fn pin(it: Box<models::kafka::config::ConsumerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }
     { fn pin(it: Box<models::kafka::config::ProducerConfig>) -> Box<impl ?Sized + faultline_types::draw::Table> { it } }

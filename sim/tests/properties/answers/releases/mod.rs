@@ -62,7 +62,7 @@ enum Comparison {
 #[test]
 #[ignore = "needs a build of an earlier release; run tests/compat/compare-release"]
 fn no_status_changes_without_a_listed_correction() {
-    let version = env::var("PREVIOUS_VERSION").expect("PREVIOUS_VERSION is set");
+    let version = env::var_os("PREVIOUS_VERSION").expect("PREVIOUS_VERSION is set").to_string_lossy().into_owned();
     let corrections = corrections::since(Version::parse(&version));
     let seeds = property_seeds(200, 500);
 
