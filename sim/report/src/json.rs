@@ -336,7 +336,13 @@ fn summary(result: &RunResult) -> serde_json::Value {
     let impact = &result.impact;
     let metrics = result.scorecard();
     let mut line = metrics.json();
-    line["causes"] = json!(result.causes.iter().chain(&result.minor_causes).collect::<Vec<_>>());
+    let mut causes = Vec::new();
+    for cause in result.causes.iter().chain(&result.minor_causes) {
+        let mut fields = json!(cause);
+        fields["kind"] = json!(crate::result::cause_kind(cause, result));
+        causes.push(fields);
+    }
+    line["causes"] = json!(causes);
     line["effects"] = json!(released::effects(result));
     if !result.moves.is_empty() {
         line["moves"] = json!(result.moves);

@@ -5,6 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use faultline_types::observation::FaultClass;
+
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the suite is in the workspace").to_owned()
 }
@@ -117,6 +119,26 @@ fn the_deterministic_core_has_no_clock_io_floating_point_or_unordered_map() {
         }
     }
     assert_eq!(found, Vec::<String>::new());
+}
+
+#[test]
+fn no_reader_of_observations_compares_the_word_of_a_fault() {
+    let mut found = Vec::new();
+    for name in ["models/invariants", "replay/analysis", "sim/report"] {
+        for (path, text) in crate_files(name) {
+            for (number, line) in text.lines().enumerate() {
+                let pieces = Vec::from_iter(line.split('"').map(str::trim));
+                for literal in pieces.windows(3).step_by(2) {
+                    let is_compared = ["==", "!=", "|", "&["].iter().any(|sign| literal[0].ends_with(sign))
+                        || ["=>", "|"].iter().any(|sign| literal[2].starts_with(sign));
+                    if is_compared && FaultClass::of(literal[1]) != FaultClass::Unknown {
+                        found.push(format!("{}:{}: {}", path.display(), number + 1, literal[1]));
+                    }
+                }
+            }
+        }
+    }
+    assert_eq!(found, Vec::<String>::new(), "compare the fault's class instead");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use faultline_types::id::{ProcessId, ValueId};
 use faultline_types::kafka::config::Acks;
-use faultline_types::observation::{DownCause, Observation, Observed, ZkRole};
+use faultline_types::observation::{DownCause, FaultClass, Observation, Observed, ZkRole};
 use faultline_types::time::Instant;
 use faultline_types::zk::protocol::Txn;
 
@@ -523,9 +523,9 @@ impl InvariantChecker {
             Observation::FaultBegin { fault, name, scope, .. } => {
                 self.service.on_fault(at);
                 self.deadline.fault_begins(at);
-                match &**name {
-                    "reconfigure" => self.on_split_off(*fault, &scope.processes),
-                    "redirect" => self.produce.on_redirect(),
+                match FaultClass::of(name) {
+                    FaultClass::SplitEnsemble => self.on_split_off(*fault, &scope.processes),
+                    FaultClass::Redirect => self.produce.on_redirect(),
                     _ => {}
                 }
             }

@@ -4,6 +4,7 @@
 //! The driver stamps every observation with the true time, the process and its incarnation ([`Observed`]). The enum is
 //! versioned: readers of recorded observations reject any other [`VERSION`].
 
+mod class;
 mod families;
 mod parts;
 
@@ -27,6 +28,7 @@ use crate::time::{Instant, Span};
 use crate::zk::protocol::{Txn, ZkError};
 use families::observations;
 
+pub use class::{FaultClass, StepClass};
 pub use parts::{
     ControlRequestKind, DownCause, FaultScope, FetchOutcome, GroupState, QuorumRole, RemovalReason, ReplicaRole,
     ServedState, StepOutcome, TruncateReason, ZkClientState, ZkRole,

@@ -8,7 +8,7 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition};
 use faultline_types::kafka::znode::{self, PartitionStateZnode};
-use faultline_types::observation::{Observation, Observed, ZkRole};
+use faultline_types::observation::{FaultClass, Observation, Observed, ZkRole};
 use faultline_types::time::Instant;
 use faultline_types::zk::protocol::TxnBody;
 
@@ -72,7 +72,7 @@ impl Ensembles {
                 let view = self.servers.get(&process).map_or(0, |server| server.view);
                 self.views[view].store(&txn.body);
             }
-            Observation::FaultBegin { fault, name, scope, .. } if &**name == "reconfigure" => {
+            Observation::FaultBegin { fault, name, scope, .. } if FaultClass::of(name) == FaultClass::SplitEnsemble => {
                 self.split(*fault, &scope.processes);
             }
             Observation::FaultEnd { fault } => {

@@ -3,13 +3,12 @@
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
-use faultline_types::observation::{GroupState, Observation, Observed, QuorumRole, ZkRole};
+use faultline_types::observation::{FaultClass, GroupState, Observation, Observed, QuorumRole, ZkRole};
 use faultline_types::time::{Instant, Span};
 
 use super::MetadataStall;
 use super::cause::{CauseId, Symptom};
 use super::diagnosis::Diagnosis;
-use super::faults::PAUSES;
 use super::parts::TypedCause;
 use super::stall::{self, Samples};
 use super::state::State;
@@ -171,7 +170,7 @@ impl Control {
             && let Some(cause) = self.causes.iter_mut().find(|cause| cause.explains == Symptom::SplitBrain)
             && !diagnosis.has_session(stale)
         {
-            let pause = state.faults.acting(PAUSES, stale, state.host(stale), state.now);
+            let pause = state.faults.acting(&[FaultClass::Pause], stale, state.host(stale), state.now);
             let cuts = state.voters.iter().filter_map(|voter| state.cut(stale, *voter));
             cause.parts.faults.extend(state.faults.described(&mut cuts.chain(pause)));
         }
@@ -231,7 +230,7 @@ fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> TypedCause {
         false => Diagnosis::new(state).has_session(stale),
     };
     // A voter stores a new epoch before it acts on it.
-    let disk = state.faults.acting(&["stall-disk"], stale, state.host(stale), state.now);
+    let disk = state.faults.acting(&[FaultClass::StallDisk], stale, state.host(stale), state.now);
     let disk = disk.filter(|_| has_quorum && state.is_kraft());
     let otherwise = match has_quorum {
         true if disk.is_some() => "had a stalled disk".to_owned(),
@@ -248,7 +247,8 @@ fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> TypedCause {
 
 /// Explains a split brain whose election an operator has forced, so that no session had to expire.
 fn after_deletion(stale: ProcessId, new: ProcessId, state: &State) -> Option<TypedCause> {
-    let (id, deletion) = state.faults.of_kinds(&["delete-controller"]).max_by_key(|(_, fault)| fault.began)?;
+    let (id, deletion) =
+        state.faults.of_classes(&[FaultClass::DeleteController]).max_by_key(|(_, fault)| fault.began)?;
     let elections = state.controller_elections.iter().filter(|at| **at >= deletion.began).count();
     if state.is_kraft() || elections > 1 || state.now - deletion.began > state.session_timeout() {
         return None;

@@ -8,7 +8,8 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::{DownCause, Observation, Observed};
 
-use super::cause::{CauseId, Symptom};
+use super::cause::Symptom;
+use super::kind::CauseKind;
 use super::parts::TypedCause;
 use super::state::State;
 use crate::checks::checker::{CheckResults, in_order};
@@ -60,7 +61,7 @@ impl CrashLoop {
              broker.session.timeout.ms={}.",
             config.initial_registration_timeout_ms, config.session_timeout_ms
         );
-        let cause = TypedCause::new(CauseId::Election, Symptom::Violation, violation.at, text);
+        let cause = TypedCause::new(CauseKind::RegistrationLoop, Symptom::Violation, violation.at, text);
         Some(cause.with_fix("Raise initial.broker.registration.timeout.ms to several session timeouts."))
     }
 }

@@ -3,10 +3,9 @@
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::cleanup::events::CleanupEvent;
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{FaultClass, Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use super::faults::CLOCKS;
 use super::parts::TypedCause;
 use super::state::State;
 use super::{CauseId, Symptom, retention};
@@ -49,7 +48,7 @@ impl Deletions {
 
     pub(super) fn early(&self, losses: &Losses, state: &State) -> Option<EarlyDeletion> {
         let has_offset = state.scenario.topology.hosts.iter().any(|host| host.clock.offset_ns != 0);
-        if !has_offset && state.faults.of_kinds(CLOCKS).next().is_none() {
+        if !has_offset && state.faults.of_classes(&[FaultClass::ClockStep]).next().is_none() {
             return None;
         }
 
@@ -83,7 +82,8 @@ fn cause(partition: TopicPartition, age: Span, limit: Span, at: Instant, state: 
         limit.as_ms(),
         about(age)
     );
-    let faults = state.faults.of_kinds(CLOCKS).filter(|(_, fault)| fault.began <= at).map(|(id, _)| id);
+    let faults =
+        state.faults.of_classes(&[FaultClass::ClockStep]).filter(|(_, fault)| fault.began <= at).map(|(id, _)| id);
     let cause = TypedCause::new(CauseId::Retention, Symptom::LostRecords, at, state.faults.blame(text, faults));
     TypedCause {
         cluster: state.scenario.cluster_id,

@@ -6,7 +6,7 @@ use faultline_scenario::deployment::Deployment;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{FaultId, HostId, ProcessId};
-use faultline_types::observation::{DownCause, FaultScope};
+use faultline_types::observation::{DownCause, FaultClass, FaultScope};
 use faultline_types::process::TERMINATED;
 use faultline_types::time::Instant;
 use faultline_types::waits::Facts;
@@ -15,16 +15,9 @@ use super::parts::{Blamed, CauseParts};
 use super::stall::SAMPLE;
 use super::state::Absence;
 use crate::timeline::faults::ActiveFaults;
-use crate::timeline::metadata::is_wait;
 
-/// Kinds of fault that make a disk return errors.
-pub(super) const DISK_ERRORS: &[&str] = &["fail-disk", "fill-disk"];
-/// Kinds of fault that keep a process down while they last.
-const DOWNTIMES: &[&str] = &["kill", "stop", "host-crash", "lose-disk"];
-/// Kinds of fault that pause a process.
-pub(super) const PAUSES: &[&str] = &["pause", "gc"];
-/// Kinds of fault that set a clock.
-pub(super) const CLOCKS: &[&str] = &["clock-jump", "clock-strobe"];
+/// The faults that keep a process down while they last.
+const DOWNTIMES: &[FaultClass] = &[FaultClass::Kill, FaultClass::Stop, FaultClass::HostCrash, FaultClass::LoseDisk];
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Faults {
@@ -42,7 +35,7 @@ pub(super) struct Faults {
 
 #[derive(Clone, Debug)]
 pub(super) struct Fault {
-    pub(super) kind: Arc<str>,
+    pub(super) class: FaultClass,
     pub(super) text: Arc<str>,
     pub(super) scope: FaultScope,
     pub(super) began: Instant,
@@ -59,31 +52,41 @@ pub(super) struct Stop {
     pub(super) until: Instant,
 }
 
-/// Returns the kinds of fault that can end a process in this way.
-pub(super) fn kinds_behind(cause: &DownCause) -> &'static [&'static str] {
+/// Returns the classes of fault that can end a process in this way.
+pub(super) fn classes_behind(cause: &DownCause) -> &'static [FaultClass] {
     match cause {
-        DownCause::Killed => &["kill", "stop", "restart", "reconfigure", "fail-back"],
-        DownCause::HostCrash => &["host-crash"],
-        DownCause::DiskLost => &["lose-disk"],
-        DownCause::Exited(reason) if &**reason == TERMINATED => &["stop", "restart", "fail-back"],
-        DownCause::Exited(_) => DISK_ERRORS,
+        DownCause::Killed => {
+            &[FaultClass::Kill, FaultClass::Stop, FaultClass::Restart, FaultClass::SplitEnsemble, FaultClass::FailBack]
+        }
+        DownCause::HostCrash => &[FaultClass::HostCrash],
+        DownCause::DiskLost => &[FaultClass::LoseDisk],
+        DownCause::Exited(reason) if &**reason == TERMINATED => {
+            &[FaultClass::Stop, FaultClass::Restart, FaultClass::FailBack]
+        }
+        DownCause::Exited(_) => &[FaultClass::DiskErrors],
     }
 }
 
 impl Faults {
     pub(super) fn begin(&mut self, id: FaultId, fault: Fault, deployment: &Deployment) {
-        if DOWNTIMES.contains(&&*fault.kind) {
-            let on_hosts = deployment.processes.iter().filter(|process| fault.scope.hosts.contains(&process.host));
-            let on_hosts = on_hosts.map(|process| process.id).filter(|_| &*fault.kind == "host-crash");
-            for process in fault.scope.processes.iter().copied().chain(on_hosts) {
+        if DOWNTIMES.contains(&fault.class) {
+            let mut processes = fault.scope.processes.clone();
+            if fault.class == FaultClass::HostCrash {
+                let on_hosts = deployment.processes.iter().filter(|process| fault.scope.hosts.contains(&process.host));
+                processes.extend(on_hosts.map(|process| process.id));
+            }
+            for process in processes {
                 if let Some(stop) = self.stops.get_mut(&process).filter(|stop| stop.until == Instant::MAX) {
                     stop.prolonged_by.push(id);
                 }
             }
         }
-        if &*fault.kind == "cut" && !fault.scope.silent {
+
+        // A cut of some ports, or of new connections only, may never meet a packet.
+        if fault.class == FaultClass::Cut && !fault.scope.silent {
             self.idle.insert(id);
         }
+
         self.all.insert(id, fault);
         self.active.begin(id, id);
         self.update_blocked();
@@ -99,9 +102,9 @@ impl Faults {
         self.active.values().next().is_some()
     }
 
-    /// Returns whether any fault has begun, or a step that does more than wait.
+    /// Returns whether any fault has begun.
     pub(super) fn has_disturbed(&self) -> bool {
-        self.all.values().any(|fault| !is_wait(&fault.kind))
+        !self.all.is_empty()
     }
 
     pub(super) fn is_active(&self, id: FaultId) -> bool {
@@ -111,11 +114,16 @@ impl Faults {
     /// Returns whether a fault can still do harm. A restart stays active for its whole grace period, long
     /// after the process is back.
     pub(super) fn is_in_effect(&self, id: FaultId) -> bool {
-        self.is_active(id) && &*self.all[&id].kind != "restart"
+        self.is_active(id) && self.all[&id].class != FaultClass::Restart
     }
 
     fn update_blocked(&mut self) {
-        let blocks = |fault: &Fault| (fault.scope.silent && &*fault.kind != "flap") || &*fault.kind == "route-lost";
+        let blocks = |fault: &Fault| match fault.class {
+            // Packets pass between its cuts.
+            FaultClass::Flap => false,
+            FaultClass::RouteLost => true,
+            _ => fault.scope.silent,
+        };
         let blocking = self.active.values().filter(|id| blocks(&self.all[id]));
         self.blocked = blocking.flat_map(|id| self.all[id].scope.links.iter().map(|link| (*link, *id))).collect();
     }
@@ -127,14 +135,21 @@ impl Faults {
 
     /// Returns the latest cut from one host to another, even of some ports only, with the time until which it lasted.
     pub(super) fn last_cut(&self, link: (HostId, HostId)) -> Option<(FaultId, Instant)> {
-        let (id, _) = self.all.iter().rfind(|(_, fault)| &*fault.kind == "cut" && fault.scope.links.contains(&link))?;
+        let (id, _) =
+            self.all.iter().rfind(|(_, fault)| fault.class == FaultClass::Cut && fault.scope.links.contains(&link))?;
         Some((*id, self.ends.get(id).copied().unwrap_or(Instant::MAX)))
     }
 
-    /// Returns the latest fault of one of these kinds that acts on a process or its host now.
-    pub(super) fn acting(&self, kinds: &[&str], process: ProcessId, host: HostId, now: Instant) -> Option<FaultId> {
+    /// Returns the latest fault of one of these classes that acts on a process or its host now.
+    pub(super) fn acting(
+        &self,
+        classes: &[FaultClass],
+        process: ProcessId,
+        host: HostId,
+        now: Instant,
+    ) -> Option<FaultId> {
         let acts = |(id, fault): &(&FaultId, &Fault)| {
-            kinds.contains(&&*fault.kind)
+            classes.contains(&fault.class)
                 && (fault.scope.processes.contains(&process) || fault.scope.hosts.contains(&host))
                 && (fault.began == now || self.is_active(**id))
         };
@@ -144,20 +159,20 @@ impl Faults {
     /// Returns whether the latest of these faults is a stop or a restart.
     pub(super) fn ends_with_stop<'a>(&self, faults: impl IntoIterator<Item = &'a FaultId>) -> bool {
         let latest = faults.into_iter().filter_map(|id| self.all.get(id)).max_by_key(|fault| fault.began);
-        latest.is_some_and(|fault| matches!(&*fault.kind, "stop" | "restart"))
+        latest.is_some_and(|fault| matches!(fault.class, FaultClass::Stop | FaultClass::Restart))
     }
 
     /// Iterates over the active faults that have set the clock of one of these hosts.
     pub(super) fn of_clocks(&self, hosts: [HostId; 2]) -> impl Iterator<Item = FaultId> {
         self.active.values().copied().filter(move |id| {
-            let Fault { kind, scope, .. } = &self.all[id];
-            CLOCKS.contains(&&**kind) && hosts.iter().any(|host| scope.hosts.contains(host))
+            let Fault { class, scope, .. } = &self.all[id];
+            *class == FaultClass::ClockStep && hosts.iter().any(|host| scope.hosts.contains(host))
         })
     }
 
-    /// Iterates over the faults of these kinds that have begun.
-    pub(super) fn of_kinds(&self, kinds: &[&str]) -> impl Iterator<Item = (FaultId, &Fault)> {
-        self.all.iter().filter(|(_, fault)| kinds.contains(&&*fault.kind)).map(|(id, fault)| (*id, fault))
+    /// Iterates over the faults of these classes that have begun.
+    pub(super) fn of_classes(&self, classes: &[FaultClass]) -> impl Iterator<Item = (FaultId, &Fault)> {
+        self.all.iter().filter(|(_, fault)| classes.contains(&fault.class)).map(|(id, fault)| (*id, fault))
     }
 
     /// Notes the cuts that have stopped a packet between two processes.

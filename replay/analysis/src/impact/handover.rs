@@ -5,7 +5,7 @@ use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, ProcessId};
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{FaultClass, Observation, Observed};
 
 use super::Reader;
 
@@ -41,10 +41,10 @@ impl Handover {
             _ if self.standby.is_empty() => return Vec::new(),
             Observation::Up => _ = self.running.insert(seen.process),
             Observation::Down { .. } => _ = self.running.remove(&seen.process),
-            Observation::FaultBegin { name, .. } => match &**name {
-                "fail-back" => self.fails_back = true,
-                "fail-over" => self.fails_back = false,
-                "redirect" => self.is_redirected = true,
+            Observation::FaultBegin { name, .. } => match FaultClass::of(name) {
+                FaultClass::FailBack => self.fails_back = true,
+                FaultClass::FailOver => self.fails_back = false,
+                FaultClass::Redirect => self.is_redirected = true,
                 _ => {}
             },
             _ => return Vec::new(),

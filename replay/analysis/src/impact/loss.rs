@@ -6,14 +6,14 @@ use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{ClusterId, FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, Resource, UNCLEAN_ELECTION};
-use faultline_types::observation::{DownCause, Observation, Observed};
+use faultline_types::observation::{DownCause, Observation, Observed, StepClass};
 use faultline_types::time::{Instant, Span};
 
 use super::RecordLoss;
 use super::cause::{CauseId, Symptom};
 use super::commitment::Commitment;
 use super::diagnosis::Diagnosis;
-use super::faults::kinds_behind;
+use super::faults::classes_behind;
 use super::migration::Hazard;
 use super::obstacle::Obstacle;
 use super::operations::StepName;
@@ -113,12 +113,12 @@ impl LossCauses {
         match &seen.what {
             Observation::Down { lossy, cause } if *lossy || *cause == DownCause::DiskLost => {
                 self.crashes.insert(seen.process, (seen.at, *cause == DownCause::DiskLost));
-                self.crash_faults.insert(seen.process, state.acting_fault(kinds_behind(cause), seen.process));
+                self.crash_faults.insert(seen.process, state.acting_fault(classes_behind(cause), seen.process));
                 self.replaced.remove(&seen.process);
             }
             Observation::BrokerReplaced { .. } => {
                 self.crashes.insert(seen.process, (seen.at, true));
-                self.replaced.insert(seen.process, state.operations.latest(&["replace-broker"]));
+                self.replaced.insert(seen.process, state.operations.latest(&[StepClass::ReplaceBroker]));
             }
             Observation::Up => {
                 if let Some(Absence::Replaced(step)) = state.absent.get(&seen.process) {
@@ -306,7 +306,7 @@ impl<'a> StepCauses<'a> {
     }
 
     fn ids(&self) -> impl Iterator<Item = CauseId> {
-        self.obstacle.iter().map(Obstacle::id).chain(self.lowered.map(|_| CauseId::MinIsrLowered))
+        self.obstacle.iter().map(|obstacle| obstacle.kind().id()).chain(self.lowered.map(|_| CauseId::MinIsrLowered))
     }
 
     /// Returns whether these causes explain the same fact as the general cause `id`.
@@ -358,7 +358,7 @@ fn classify(record: &Acknowledged, election: Option<&Election>, is_leader_gone: 
 fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String, &'static str)> {
     let election = bucket.election.as_ref();
     let StepCauses { obstacle, lowered } = StepCauses::of(bucket.partition, &bucket.first, election, state);
-    if let Some(obstacle) = obstacle.filter(|obstacle| obstacle.id() == id) {
+    if let Some(obstacle) = obstacle.filter(|obstacle| obstacle.kind().id() == id) {
         return Some((obstacle.text(state), obstacle.fix(state)));
     }
     let partition = state.topics.partition(bucket.partition);

@@ -13,6 +13,7 @@ use faultline_types::zk::protocol::TxnBody;
 
 use super::CauseId;
 use super::crash_loop::NOT_REGISTERED;
+use super::kind::CauseKind;
 use super::state::State;
 use crate::timeline::committed::CommittedLog;
 use crate::timeline::many;
@@ -264,19 +265,20 @@ pub(super) enum Hazard {
 }
 
 impl Hazard {
-    pub(super) fn id(&self) -> CauseId {
+    pub(super) fn kind(&self) -> CauseKind {
         match self {
-            Self::ZooKeeperUnreachable { .. } | Self::FinalizedEarly { .. } => CauseId::ControllerUnreachable,
-            Self::AwaitsNode { .. } | Self::KraftBrokerBeforeCopy { .. } => CauseId::NoReplica,
-            Self::BelowMinIsr { why, .. } => why.id(),
-            Self::NoController => CauseId::Election,
-            Self::RolledBackBehind { .. } => CauseId::IncompleteLeader,
+            Self::ZooKeeperUnreachable { .. } => CauseKind::DualWriteBlocked,
+            Self::FinalizedEarly { .. } => CauseKind::FinalizedEarly,
+            Self::AwaitsNode { .. } | Self::KraftBrokerBeforeCopy { .. } => CauseKind::MigrationNotReady,
+            Self::BelowMinIsr { why, .. } => why.kind(),
+            Self::NoController => CauseId::Election.into(),
+            Self::RolledBackBehind { .. } => CauseKind::RolledBackBehind,
             Self::DriverStuck { .. }
             | Self::ChangeDropped { .. }
             | Self::RaftEpoch { .. }
             | Self::VersionAhead { .. }
-            | Self::VersionBehind { .. } => CauseId::KnownDefect,
-            Self::SlowDualWrite => CauseId::Overload,
+            | Self::VersionBehind { .. } => CauseId::KnownDefect.into(),
+            Self::SlowDualWrite => CauseKind::SlowDualWrite,
         }
     }
 

@@ -23,6 +23,7 @@ mod faults;
 mod followers;
 mod halts;
 mod handover;
+mod kind;
 mod libraries;
 mod loss;
 mod migration;
@@ -59,6 +60,7 @@ pub use cause::description as cause_description;
 pub use cause::{Cause, CauseId, Symptom};
 pub use diagnosis::Relief;
 pub use downstream_loss::Survival;
+pub use kind::CauseKind;
 pub use recorder::{
     Assessment, Recorder, assess, deleted_early, stop_diagnosing, supervisor_troubles, untested_faults,
 };

@@ -3,6 +3,7 @@
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
 
 use super::cause::CauseId;
+use super::kind::CauseKind;
 use super::operations::{StepName, Throttled};
 use super::sizes::Work;
 use super::state::State;
@@ -57,20 +58,21 @@ pub(super) enum Obstacle {
     /// A broker is recovering its logs or catching up.
     Size {
         work: Work,
-        id: CauseId,
+        kind: CauseKind,
     },
 }
 
 impl Obstacle {
-    pub(super) fn id(&self) -> CauseId {
+    pub(super) fn kind(&self) -> CauseKind {
         match self {
-            Self::TopicDeleted { .. } => CauseId::TopicDeleted,
-            Self::IsrDeleted { .. } | Self::EndlessReassignment { .. } => CauseId::ReassignmentCancelled,
-            Self::EligibleCleared { .. } => CauseId::EligibleLeadersCleared,
-            Self::BrokerRemoved { .. } => CauseId::BrokerRemoved,
-            Self::DuplicateBroker { .. } => CauseId::DuplicateBroker,
-            Self::Throttled { .. } | Self::ThrottledInIsr { .. } => CauseId::Throttle,
-            Self::Size { id, .. } => *id,
+            Self::TopicDeleted { .. } => CauseId::TopicDeleted.into(),
+            Self::IsrDeleted { .. } => CauseId::ReassignmentCancelled.into(),
+            Self::EndlessReassignment { .. } => CauseKind::EndlessReassignment,
+            Self::EligibleCleared { .. } => CauseId::EligibleLeadersCleared.into(),
+            Self::BrokerRemoved { .. } => CauseId::BrokerRemoved.into(),
+            Self::DuplicateBroker { .. } => CauseId::DuplicateBroker.into(),
+            Self::Throttled { .. } | Self::ThrottledInIsr { .. } => CauseId::Throttle.into(),
+            Self::Size { kind, .. } => *kind,
         }
     }
 

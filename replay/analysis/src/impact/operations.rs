@@ -7,20 +7,25 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, ElectionType};
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, Resource, Throttle};
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{Observation, Observed, StepClass};
 use faultline_types::time::Instant;
 
 use super::steps;
-use crate::timeline::metadata::{Change, Metadata, is_step};
+use crate::timeline::metadata::{Change, Metadata};
 
 /// A step as sentences name it: `step f3 (delete logs)`.
 pub(super) type StepName = Arc<str>;
 
 /// Kinds of step that stop and start nodes one at a time.
-pub(super) const ROLLS: &[&str] =
-    &["rolling-restart", "rolling-upgrade", "finalize-upgrade", "migrate", "roll-back-migration"];
+pub(super) const ROLLS: &[StepClass] = &[
+    StepClass::RollingRestart,
+    StepClass::RollingUpgrade,
+    StepClass::FinalizeUpgrade,
+    StepClass::Migrate,
+    StepClass::RollBackMigration,
+];
 /// Kinds of step that move replicas.
-const MOVES: &[&str] = &["reassign", "decommission-broker"];
+const MOVES: &[StepClass] = &[StepClass::Reassign, StepClass::DecommissionBroker];
 
 /// The operator's changes to one cluster.
 #[derive(Clone, Debug, Default)]
@@ -45,7 +50,7 @@ pub(super) struct Operations {
 #[derive(Clone, Debug)]
 struct Begun {
     id: FaultId,
-    kind: Arc<str>,
+    class: StepClass,
     name: StepName,
     is_running: bool,
 }
@@ -77,10 +82,11 @@ impl Operations {
     pub(super) fn observe(&mut self, seen: &Observed, kafka: &Kafka) -> Vec<Change> {
         let process = seen.process;
         match &seen.what {
-            Observation::FaultBegin { fault, name, text, .. } if is_step(name) => {
-                let kind = name.clone();
-                let name = steps::name(*fault, text).into();
-                self.begun.push(Begun { id: *fault, kind, name, is_running: true });
+            Observation::FaultBegin { fault, name, text, .. } => {
+                if let Some(class) = StepClass::of(name) {
+                    let name = steps::name(*fault, text).into();
+                    self.begun.push(Begun { id: *fault, class, name, is_running: true });
+                }
             }
             Observation::StepEnd { fault, .. } => {
                 self.begun.iter_mut().filter(|step| step.id == *fault).for_each(|step| step.is_running = false);
@@ -94,17 +100,17 @@ impl Operations {
                 self.installed.insert(process, Installed { min_isr, has_strict_min_isr, step });
             }
             Observation::BrokerRemoved => {
-                self.removed.insert(process, self.latest(&["remove-broker", "decommission-broker"]));
+                self.removed.insert(process, self.latest(&[StepClass::RemoveBroker, StepClass::DecommissionBroker]));
             }
             Observation::BrokerReplaced { broker } => {
-                self.successors.insert(*broker, (process, self.latest(&["replace-broker"])));
+                self.successors.insert(*broker, (process, self.latest(&[StepClass::ReplaceBroker])));
             }
             Observation::Registered { broker, .. } => {
                 self.successors.retain(|id, (it, _)| (id, *it) != (broker, process));
             }
             Observation::AdminCall { request } => {
                 if let AdminRequest::ElectLeaders { election: ElectionType::Unclean, partitions } = &**request {
-                    let request = (seen.at, self.latest(&["elect-leaders"]));
+                    let request = (seen.at, self.latest(&[StepClass::ElectLeaders]));
                     self.unclean_requests.extend(partitions.iter().map(|partition| (*partition, request.clone())));
                 }
             }
@@ -118,14 +124,14 @@ impl Operations {
     fn on_change(&mut self, change: &Change) {
         match change {
             // A topic is created with the properties that it has always had.
-            Change::Configured { .. } if self.running(&["create-topic"]).is_some() => {}
+            Change::Configured { .. } if self.running(&[StepClass::CreateTopic]).is_some() => {}
             Change::Configured { resource, changes } => {
-                let step = self.latest(&["set-config", "reassign", "decommission-broker"]);
+                let step = self.latest(&[StepClass::SetConfig, StepClass::Reassign, StepClass::DecommissionBroker]);
                 self.setters.extend(changes.keys().map(|property| ((*resource, property.clone()), step.clone())));
             }
             Change::TopicDeleted(topic) => {
                 self.setters.retain(|(resource, _), _| *resource != Resource::Topic(*topic));
-                self.deleted.insert(*topic, self.latest(&["delete-topic"]));
+                self.deleted.insert(*topic, self.latest(&[StepClass::DeleteTopic]));
             }
             Change::TopicRecreated(topic) => _ = self.deleted.remove(topic),
             _ => {}
@@ -134,14 +140,14 @@ impl Operations {
 
     /// Returns the latest step of one of these kinds. It need not be running: a request can take effect after its step
     /// has timed out.
-    pub(super) fn latest(&self, kinds: &[&str]) -> StepName {
-        let step = self.begun.iter().rfind(|step| kinds.contains(&&*step.kind));
+    pub(super) fn latest(&self, kinds: &[StepClass]) -> StepName {
+        let step = self.begun.iter().rfind(|step| kinds.contains(&step.class));
         step.map_or_else(|| "an operator".into(), |step| step.name.clone())
     }
 
     /// Returns a running step of one of these kinds.
-    pub(super) fn running(&self, kinds: &[&str]) -> Option<StepName> {
-        self.begun.iter().rfind(|step| step.is_running && kinds.contains(&&*step.kind)).map(|step| step.name.clone())
+    pub(super) fn running(&self, kinds: &[StepClass]) -> Option<StepName> {
+        self.begun.iter().rfind(|step| step.is_running && kinds.contains(&step.class)).map(|step| step.name.clone())
     }
 
     /// Returns the running roll, if there is one.

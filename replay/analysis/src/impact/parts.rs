@@ -7,7 +7,7 @@ use faultline_types::id::{ClusterId, FaultId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
 use super::sizes::SizeLimit;
-use super::{Cause, CauseId, Relief, Symptom};
+use super::{Cause, CauseId, CauseKind, Relief, Symptom};
 use crate::released;
 use crate::timeline::many;
 
@@ -130,6 +130,8 @@ fn names(faults: &Blamed) -> Option<String> {
 /// A [`Cause`] whose text has yet to be formatted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct TypedCause {
+    pub(super) kind: CauseKind,
+    /// The released view of `kind`.
     pub(super) id: CauseId,
     pub(super) parts: CauseParts,
     pub(super) fix: Option<String>,
@@ -141,8 +143,23 @@ pub(super) struct TypedCause {
 
 impl TypedCause {
     /// Creates a cause in the first cluster, with no remedy or duration.
-    pub(super) fn new(id: CauseId, explains: Symptom, at: Instant, parts: impl Into<CauseParts>) -> Self {
-        Self { id, parts: parts.into(), fix: None, explains, cluster: ClusterId::default(), at, duration: Span::ZERO }
+    pub(super) fn new(
+        kind: impl Into<CauseKind>,
+        explains: Symptom,
+        at: Instant,
+        parts: impl Into<CauseParts>,
+    ) -> Self {
+        let kind = kind.into();
+        Self {
+            kind,
+            id: kind.id(),
+            parts: parts.into(),
+            fix: None,
+            explains,
+            cluster: ClusterId::default(),
+            at,
+            duration: Span::ZERO,
+        }
     }
 
     pub(super) fn with_fix(self, fix: impl Into<String>) -> Self {
@@ -150,7 +167,8 @@ impl TypedCause {
     }
 
     pub(super) fn released(&self) -> Cause {
-        let Self { id, explains, cluster, at, duration, .. } = *self;
+        let Self { kind, id, explains, cluster, at, duration, .. } = *self;
+        assert_eq!(id, kind.id(), "only the constructor sets the id");
         Cause { id, text: self.parts.text(), fix: self.fix.clone(), explains, cluster, at, duration }
     }
 }
@@ -163,6 +181,11 @@ impl CauseTable {
     /// Returns the content of a cause, before which a report may have put the name of its cluster.
     pub fn parts(&self, cause: &Cause) -> CauseParts {
         self.find(cause).map_or_else(|| released::parts(&cause.text), |typed| typed.parts.clone())
+    }
+
+    /// Returns the kind of a cause. One that a report or a rerun has added has only its id.
+    pub fn kind(&self, cause: &Cause) -> CauseKind {
+        self.find(cause).map_or(cause.id.into(), |typed| typed.kind)
     }
 
     /// Returns the change that relieves the saturated connection of a cause, if it has one.

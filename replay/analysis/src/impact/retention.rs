@@ -4,9 +4,9 @@ use faultline_scenario::Scenario;
 use faultline_types::id::{ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::{BrokerConfig, TimestampType};
 use faultline_types::kafka::dynamic_config::overlay;
+use faultline_types::observation::FaultClass;
 use faultline_types::time::{Instant, Span};
 
-use super::faults::CLOCKS;
 use super::state::State;
 use crate::checks::losses::Acknowledged;
 use crate::timeline::about;
@@ -79,7 +79,7 @@ pub(super) fn rule(partition: TopicPartition, record: Option<Acknowledged>, now:
                 setting("retention.bytes", config.log_retention_bytes)
             )
         }
-        None if state.faults.of_kinds(CLOCKS).next().is_some() => {
+        None if state.faults.of_classes(&[FaultClass::ClockStep]).next().is_some() => {
             format!("by time ({time}) after a clock had jumped, within {arrived} of its arrival")
         }
         None => unknown(),

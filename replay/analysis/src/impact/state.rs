@@ -13,7 +13,9 @@ use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::kafka::group::offsets_partition;
 use faultline_types::kafka::migration::MigrationEvent;
 use faultline_types::kafka::protocol::ErrorCode;
-use faultline_types::observation::{DownCause, GroupState, Observation, Observed, RemovalReason, ZkRole};
+use faultline_types::observation::{
+    DownCause, FaultClass, GroupState, Observation, Observed, RemovalReason, StepClass, ZkRole,
+};
 use faultline_types::process::TERMINATED;
 use faultline_types::time::{Instant, Span};
 
@@ -281,8 +283,12 @@ impl State {
             }
             Observation::FaultBegin { name, .. } if is_step(name) => self.last_fault = Some(self.now),
             Observation::FaultBegin { fault, name, text, scope } => {
-                let active =
-                    Fault { began: self.now, kind: name.clone(), text: text.clone(), scope: (**scope).clone() };
+                let active = Fault {
+                    began: self.now,
+                    class: FaultClass::of(name),
+                    text: text.clone(),
+                    scope: (**scope).clone(),
+                };
                 self.faults.begin(*fault, active, &self.deployment);
                 self.last_fault = Some(self.now);
             }
@@ -291,7 +297,7 @@ impl State {
                 self.last_fault = Some(self.now);
             }
             Observation::Down { cause, .. } => self.on_down(process, cause),
-            Observation::Pause => self.stop(process, Absence::Paused, self.acting_fault(faults::PAUSES, process)),
+            Observation::Pause => self.stop(process, Absence::Paused, self.acting_fault(&[FaultClass::Pause], process)),
             Observation::Up if matches!(self.absent.get(&process), Some(Absence::Rolled(_) | Absence::Replaced(_))) => {
             }
             Observation::Up if seen.incarnation > 1 && self.is_broker(process) => {
@@ -348,7 +354,7 @@ impl State {
                 }
             }
             Observation::LogDirOffline { .. } => {
-                self.failed_dirs.insert(process, self.acting_fault(faults::DISK_ERRORS, process));
+                self.failed_dirs.insert(process, self.acting_fault(&[FaultClass::DiskErrors], process));
             }
             Observation::MirrorTaskFailed { error, .. } => _ = self.failed_tasks.insert(process, *error),
             // An operator restarts all failed tasks of a worker together.
@@ -436,8 +442,8 @@ impl State {
         offsets_partition(group, brokers.first().map_or(1, |it| it.config.offsets_topic_num_partitions))
     }
 
-    pub(super) fn acting_fault(&self, kinds: &[&str], process: ProcessId) -> Option<FaultId> {
-        self.faults.acting(kinds, process, self.host(process), self.now)
+    pub(super) fn acting_fault(&self, classes: &[FaultClass], process: ProcessId) -> Option<FaultId> {
+        self.faults.acting(classes, process, self.host(process), self.now)
     }
 
     fn stop(&mut self, process: ProcessId, absence: Absence, fault: Option<FaultId>) {
@@ -453,14 +459,14 @@ impl State {
 
     fn on_down(&mut self, process: ProcessId, cause: &DownCause) {
         let of_dir = self.failed_dirs.remove(&process).flatten();
-        let fault = self.acting_fault(faults::kinds_behind(cause), process);
+        let fault = self.acting_fault(faults::classes_behind(cause), process);
         let by_step = match cause {
             _ if !self.is_broker(process) => None,
             _ if self.operations.removed.contains_key(&process) => {
                 self.operations.removed.get(&process).cloned().map(Absence::Removed)
             }
             _ if fault.is_some() => None,
-            DownCause::DiskLost => self.operations.running(&["replace-broker"]).map(Absence::Replaced),
+            DownCause::DiskLost => self.operations.running(&[StepClass::ReplaceBroker]).map(Absence::Replaced),
             DownCause::Exited(reason) if &**reason == TERMINATED => self.operations.roll().map(Absence::Rolled),
             _ => None,
         };
@@ -575,14 +581,14 @@ impl State {
                 let added: Vec<ProcessId> = processes(&self.brokers, &before.adding).collect();
                 let is_dropped = |member: &ProcessId| added.contains(member) && !known.replicas.contains(member);
                 if !known.isr.is_empty() && known.isr.iter().all(is_dropped) {
-                    let step = self.operations.latest(&["cancel-reassignment", "reassign"]);
+                    let step = self.operations.latest(&[StepClass::CancelReassignment, StepClass::Reassign]);
                     known.obstacle = Some(Obstacle::IsrDeleted { partition: *partition, step });
                 }
                 self.measure(*partition);
             }
             Change::EligibleCleared { partition, replicas } => {
                 let replicas = processes(&self.brokers, replicas).collect();
-                let step = self.operations.latest(&["set-config"]);
+                let step = self.operations.latest(&[StepClass::SetConfig]);
                 let obstacle = Obstacle::EligibleCleared { partition: *partition, replicas, step };
                 self.partitions.entry(*partition).or_default().obstacle = Some(obstacle);
             }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::id::{ClusterId, FaultId};
-use faultline_types::observation::{Observation, Observed, StepOutcome};
+use faultline_types::observation::{Observation, Observed, StepClass, StepOutcome};
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
@@ -15,6 +15,10 @@ use super::operations::ROLLS;
 use super::parts::{CauseParts, TypedCause};
 use super::state::State;
 use crate::timeline::metadata::is_step;
+
+/// The cause and the remedy for a rejected step of a kind that has no rule of its own.
+const INAPPLICABLE: (&str, &str) =
+    ("The step does not apply to the cluster as it was then.", "Check the order of the steps and their brokers.");
 
 /// An operator's step and its result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -136,8 +140,9 @@ pub(super) fn failure(step: &StepResult, state: &State) -> TypedCause {
     let (why, fix) = match step.outcome {
         Some(StepOutcome::TimedOut) => timeout(step, state),
         _ => {
-            let (why, fix) = rejection(&step.kind);
-            let needs_replicas = matches!(&*step.kind, "elect-leaders" | "cancel-reassignment");
+            let class = StepClass::of(&step.kind);
+            let (why, fix) = class.and_then(rejection).unwrap_or(INAPPLICABLE);
+            let needs_replicas = matches!(class, Some(StepClass::ElectLeaders | StepClass::CancelReassignment));
             let reason = Diagnosis::new(state).replication().filter(|_| needs_replicas);
             let why = reason.map_or_else(|| why.to_owned(), |reason| format!("{why} {}", reason.text(state)));
             (why.into(), fix.to_owned())
@@ -157,18 +162,23 @@ fn timeout(step: &StepResult, state: &State) -> (CauseParts, String) {
              take effect, so check before repeating it."
         )
     };
-    if let Some(chain) =
-        diagnosis.stalled_migration().filter(|_| matches!(&*step.kind, "migrate" | "roll-back-migration"))
+
+    let class = StepClass::of(&step.kind);
+    if matches!(class, Some(StepClass::Migrate | StepClass::RollBackMigration))
+        && let Some(chain) = diagnosis.stalled_migration()
     {
         return (chain.parts(state), chain.reason.fix(state).unwrap_or_default());
     }
     if let Some(reason) = diagnosis.admin() {
         return (reason.text(state).into(), repeat("the admin client can reach a working metadata quorum"));
     }
-    let reason = match &*step.kind {
-        "replace-broker" => diagnosis.duplicate_broker(),
-        "wait" | "verify-reassignment" | "decommission-broker" => diagnosis.replication(),
-        kind if ROLLS.contains(&kind) => diagnosis.replication(),
+
+    let reason = match class {
+        Some(StepClass::ReplaceBroker) => diagnosis.duplicate_broker(),
+        Some(StepClass::Wait | StepClass::VerifyReassignment | StepClass::DecommissionBroker) => {
+            diagnosis.replication()
+        }
+        Some(class) if ROLLS.contains(&class) => diagnosis.replication(),
         _ => None,
     };
     if let Some(reason) = reason {
@@ -181,52 +191,51 @@ fn timeout(step: &StepResult, state: &State) -> (CauseParts, String) {
 }
 
 /// Returns the conditions under which Kafka rejects a kind of step, and the remedy.
-fn rejection(kind: &str) -> (&'static str, &'static str) {
-    match kind {
-        "set-config" => (
+fn rejection(class: StepClass) -> Option<(&'static str, &'static str)> {
+    Some(match class {
+        StepClass::SetConfig => (
             "Kafka rejects a change to a topic that does not exist and, with eligible leader replicas, a \
              min.insync.replicas for a single broker.",
             "Set the property on an existing topic or as the cluster default.",
         ),
-        "elect-leaders" => (
+        StepClass::ElectLeaders => (
             "A preferred election needs the first replica live and in the ISR, and an unclean election needs a live replica.",
             "Bring the replicas back first; before a preferred election, add a `wait` until `no-under-replicated`.",
         ),
-        "reassign" => (
+        StepClass::Reassign => (
             "A reassignment needs an existing partition and live target brokers. During another one, it also needs \
              `--additional`.",
             "Start the target brokers first, or choose other replicas.",
         ),
-        "cancel-reassignment" => (
+        StepClass::CancelReassignment => (
             "In KRaft mode a cancellation is refused if no original replica is in the ISR.",
             "Wait until an original replica is in the ISR, or let the reassignment complete.",
         ),
-        "decommission-broker" => (
+        StepClass::DecommissionBroker => (
             "Each replica of the broker needs another live broker that does not have that partition yet.",
             "Add a broker first, or lower the replication factor with a `reassign` step.",
         ),
-        "add-partitions" => (
+        StepClass::AddPartitions => (
             "New partitions need a higher count, enough live brokers and, in ZooKeeper mode, a topic that is not being \
              reassigned.",
             "Check the count, and add partitions while all brokers are live and no reassignment is in progress.",
         ),
-        "create-topic" => (
+        StepClass::CreateTopic => (
             "A topic needs enough live brokers and a free name. In ZooKeeper mode the name stays taken until every \
              replica has confirmed the deletion.",
             "Create the topic later, once every broker that held it is reachable.",
         ),
-        "roll-back-migration" => (
+        StepClass::RollBackMigration => (
             "A rollback needs a migration that has begun, and that no controller has finalised.",
             "Roll back before the controllers are restarted without zookeeper.metadata.migration.enable.",
         ),
-        "delete-topic" => ("Only an existing topic can be deleted.", "Remove the step, or create the topic first."),
-        "finalize-upgrade" => (
+        StepClass::DeleteTopic => {
+            ("Only an existing topic can be deleted.", "Remove the step, or create the topic first.")
+        }
+        StepClass::FinalizeUpgrade => (
             "Every registered broker and controller must support the new version, even one that is down.",
             "Upgrade the remaining nodes or remove them, and finalize then.",
         ),
-        _ => (
-            "The step does not apply to the cluster as it was then.",
-            "Check the order of the steps and their brokers.",
-        ),
-    }
+        _ => return None,
+    })
 }

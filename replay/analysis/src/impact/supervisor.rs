@@ -6,20 +6,20 @@ use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::supervisor::{CRASH_LOOP_STARTS, own_key, probe_key, timers};
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, FaultId, ProcessId};
-use faultline_types::observation::{DownCause, Observation, Observed};
+use faultline_types::observation::{DownCause, FaultClass, Observation, Observed};
 use faultline_types::opaque;
 use faultline_types::supervisor::{ProbeKind, Stage, StartCost, SupervisorEvent};
 use faultline_types::time::Span;
 
 use super::diagnosis::Diagnosis;
-use super::faults::PAUSES;
+use super::kind::CauseKind;
 use super::parts::{CauseParts, TypedCause};
 use super::state::State;
-use super::{Cause, CauseId, Symptom};
+use super::{Cause, Symptom};
 use crate::timeline::supervisor::probe_name;
 use crate::timeline::{about, size};
 
-const DISK_FAULTS: &[&str] = &["fail-disk", "fill-disk", "limit-disk", "slow-disk", "stall-disk"];
+const DISK_FAULTS: &[FaultClass] = &[FaultClass::DiskErrors, FaultClass::SlowDisk, FaultClass::StallDisk];
 
 /// The way in which a node's process ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,7 +51,21 @@ pub struct Trouble {
     pub cause: Cause,
 }
 
+impl Ending {
+    fn kind(&self) -> CauseKind {
+        match self {
+            Self::Grace(..) => CauseKind::ShutdownCutShort,
+            Self::Exit(_) | Self::Probe(..) => CauseKind::CrashLoop,
+        }
+    }
+}
+
 impl Trouble {
+    /// Returns the kind of its cause.
+    pub fn kind(&self) -> CauseKind {
+        self.ending.kind()
+    }
+
     /// Returns whether the node failed to start repeatedly.
     pub fn is_crash_loop(&self) -> bool {
         self.failed_starts >= CRASH_LOOP_STARTS || self.is_limited
@@ -154,9 +168,9 @@ fn supervised_node(process: ProcessId, state: &State) -> Option<BrokerId> {
 fn trouble(ending: Ending, episode: &Episode, seen: &Observed, state: &State) -> Option<Trouble> {
     let (process, at) = (seen.process, seen.at);
     let node = supervised_node(process, state)?;
-    // The released enums have no variants of their own for these.
+    // The released symptoms have no variants of their own for these.
     let explains = if matches!(ending, Ending::Grace(..)) { Symptom::FailedStep } else { Symptom::NoRecovery };
-    let cause = TypedCause::new(CauseId::ProcessFault, explains, at, explain(&ending, episode, node, process, state));
+    let cause = TypedCause::new(ending.kind(), explains, at, explain(&ending, episode, node, process, state));
     let cause = Cause { cluster: state.scenario.cluster_id, ..cause.released() };
     let name = state.name(process).to_owned();
     Some(Trouble { node, name, ending, failed_starts: 0, is_limited: false, is_endless: false, cause })
@@ -174,7 +188,7 @@ fn explain(ending: &Ending, episode: &Episode, node: BrokerId, process: ProcessI
             (text + &shortfall(after, stage, cost), stage)
         }
         Ending::Grace(grace, stage) => {
-            faults = Vec::from_iter(state.acting_fault(&["stop", "restart"], process));
+            faults = Vec::from_iter(state.acting_fault(&[FaultClass::Stop, FaultClass::Restart], process));
             let is_own = timers(kafka, node).is_some_and(|timers| timers.grace == grace);
             let key = if is_own { own_key(kafka, node, "grace") } else { "set by the fault or step".to_owned() };
             let why = if episode.is_terminated { " had got SIGTERM for a failed probe, and" } else { "" };
@@ -189,7 +203,7 @@ fn explain(ending: &Ending, episode: &Episode, node: BrokerId, process: ProcessI
     };
 
     if stage == Stage::Paused {
-        faults.extend(state.acting_fault(PAUSES, process));
+        faults.extend(state.acting_fault(&[FaultClass::Pause], process));
     } else if stage != Stage::Launching
         && let Some(fault) = state.acting_fault(DISK_FAULTS, process)
     {

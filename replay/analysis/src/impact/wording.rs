@@ -12,6 +12,7 @@ use faultline_types::time::Instant;
 use super::cause::{CauseId, Symptom};
 use super::diagnosis::Harm;
 use super::diagnosis::Reason;
+use super::kind::CauseKind;
 use super::libraries;
 use super::parts::{CauseParts, TypedCause};
 use super::state::{Absence, Level, MinIsr, State};
@@ -26,7 +27,7 @@ const TOO_LARGE: &str = "MESSAGE_TOO_LARGE (message.max.bytes on the brokers, or
 impl Reason {
     pub(super) fn cause(&self, explains: Symptom, at: Instant, state: &State) -> TypedCause {
         let state = &state.as_of(at);
-        TypedCause { fix: self.fix(state), ..TypedCause::new(self.id(), explains, at, self.parts(state)) }
+        TypedCause { fix: self.fix(state), ..TypedCause::new(self.kind(), explains, at, self.parts(state)) }
     }
 
     /// Returns the condition. That of a transaction has a chain of its own, with faults.
@@ -40,6 +41,15 @@ impl Reason {
         let Self::Transaction { producer, blocker } = self else { return self.text(state).into() };
         let stalled = format!("The transactional writes of {} stalled, because", state.name(*producer));
         blocker.parts(*producer, state).after(&stalled)
+    }
+
+    pub(super) fn kind(&self) -> CauseKind {
+        match self {
+            Self::NotStarted { wait: Some(wait), .. } => wait.kind(),
+            Self::Operation(obstacle) => obstacle.kind(),
+            Self::Migration(hazard) => hazard.kind(),
+            _ => self.id().into(),
+        }
     }
 
     pub(super) fn id(&self) -> CauseId {
@@ -74,8 +84,8 @@ impl Reason {
             | Self::FormerMember { .. } => CauseId::Rebalance,
             Self::SourceUnreachable { .. } | Self::StaleSource { .. } => CauseId::FetchSource,
             Self::StaleFollower { .. } => CauseId::StaleFollower,
-            Self::Operation(obstacle) => obstacle.id(),
-            Self::Migration(hazard) => hazard.id(),
+            Self::Operation(obstacle) => obstacle.kind().id(),
+            Self::Migration(hazard) => hazard.kind().id(),
             Self::HighWatermark { .. }
             | Self::DepartedFollower { .. }
             | Self::RestartedFollower { .. }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultline_scenario::operation::table::StepKind;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition, Zxid};
@@ -14,7 +13,7 @@ use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::kafka::znode::{self, ConfigZnode, TopicZnode};
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{Observation, Observed, StepClass};
 use faultline_types::zk::protocol::TxnBody;
 use serde::Serialize;
 
@@ -24,12 +23,12 @@ use faultline_types::kafka::migration::MigrationState;
 
 /// Returns whether the `name` of a `FaultBegin` is that of an operator's step.
 pub fn is_step(name: &str) -> bool {
-    StepKind::named(name).is_some()
+    StepClass::of(name).is_some()
 }
 
 /// Returns whether the `name` of a `FaultBegin` is that of a `wait` step, which does not disturb the cluster.
 pub(crate) fn is_wait(name: &str) -> bool {
-    name == "wait"
+    StepClass::of(name) == Some(StepClass::Wait)
 }
 
 /// A committed change.

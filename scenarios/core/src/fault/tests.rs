@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_types::observation::{FaultClass, StepClass};
+
 use super::{Fault, Hits, Kind, Length};
 use crate::Scenario;
 use crate::chaos::{ChaosKind, ChaosProfile, Group, Needs};
+use crate::operation::table::StepKind;
 
 /// Parses an entry with these fields and returns all its errors as one string.
 fn errors_of(kind: &Kind, fields: &str) -> String {
@@ -111,4 +114,16 @@ fn faults_are_generated_by_the_kinds_that_their_rows_name() {
         "start",
     ];
     assert_eq!(never, others, "seeds never draw these");
+}
+
+#[test]
+fn every_word_of_a_fault_or_step_has_a_class() {
+    for kind in Kind::ALL {
+        assert!(!matches!(FaultClass::of(kind.word), FaultClass::Unknown | FaultClass::Step(_)), "{}", kind.word);
+    }
+    // Only observations have these two.
+    assert_eq!(["one-way-cut", "disk-rate"].map(FaultClass::of), ["cut", "limit-disk"].map(FaultClass::of));
+
+    let steps = BTreeSet::from_iter(StepKind::ALL.iter().map(|kind| StepClass::of(kind.word).expect(kind.word)));
+    assert_eq!(steps.len(), StepKind::ALL.len());
 }

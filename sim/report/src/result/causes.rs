@@ -7,7 +7,7 @@ use faultline_analysis::impact::{Cause, CauseId, Impact, STALL, Symptom};
 use faultline_analysis::released;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
-use faultline_scenario::operation::migration::MigrationStep;
+use faultline_types::observation::StepClass;
 use faultline_types::time::{Instant, Span};
 
 use super::answer::{MAX_PASSING_OUTAGE, Status};
@@ -147,7 +147,7 @@ fn remove_repeats(main: &mut Vec<Cause>, minor: &mut Vec<Cause>, impact: &Impact
     // Writers, readers and losses have chains of their own, even where one condition is behind all.
     let blocks_writer = |cause: &Cause| cause.explains == Symptom::WriteOutage && !impact.transactions.waits.is_empty();
     // The hazards of a migration share their ids with other conditions.
-    let migrates = impact.steps.iter().any(|step| &*step.kind == MigrationStep::MIGRATE);
+    let migrates = impact.steps.iter().any(|step| StepClass::of(&step.kind) == Some(StepClass::Migrate));
     let own_chain = |cause: &Cause| match cause.explains {
         Symptom::ConsumerDelay | Symptom::LostRecords => Some(cause.explains),
         Symptom::Violation if migrates => Some(cause.explains),

@@ -8,7 +8,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::ProcessId;
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{FaultClass, Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 /// The first failover of a run.
@@ -43,10 +43,12 @@ impl Moves {
     pub(super) fn observe(&mut self, seen: &Observed) {
         match &seen.what {
             Observation::Up => _ = self.started.entry(seen.process).or_insert(seen.at),
-            Observation::FaultBegin { name, .. } if &**name == "fail-over" => {
+            Observation::FaultBegin { name, .. } if FaultClass::of(name) == FaultClass::FailOver => {
                 self.failover.get_or_insert(seen.at);
             }
-            Observation::FaultBegin { name, .. } if &**name == "fail-back" && self.failover.is_some() => {
+            Observation::FaultBegin { name, .. }
+                if FaultClass::of(name) == FaultClass::FailBack && self.failover.is_some() =>
+            {
                 self.failback.get_or_insert(seen.at);
             }
             _ => {}

@@ -38,8 +38,8 @@ use faultline_analysis::impact::sizes::{SizeLimit, SizeReport};
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::supervisor::Trouble;
 use faultline_analysis::impact::{
-    Assessment, Cause, Impact, Recorder, Relief, Survival, Symptom, assess, deleted_early, supervisor_troubles,
-    untested_faults,
+    Assessment, Cause, CauseKind, Impact, Recorder, Relief, Survival, Symptom, assess, deleted_early,
+    supervisor_troubles, untested_faults,
 };
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
@@ -360,6 +360,15 @@ pub fn failed_symptom(result: &RunResult) -> Option<Symptom> {
 /// Returns the outages that had not ended when the run did.
 pub fn open_outages(result: &RunResult) -> OpenOutages {
     marks::open_outages(&result.verdict.figures.more.marks)
+}
+
+/// Returns the kind of a cause, of which its id is a coarser view.
+pub fn cause_kind(cause: &Cause, result: &RunResult) -> CauseKind {
+    let is_same = |own: &Cause| (own.id, own.cluster, own.at) == (cause.id, cause.cluster, cause.at);
+    match result.troubles.iter().find(|trouble| is_same(&trouble.cause)) {
+        Some(trouble) if !result.table.has(cause) => trouble.kind(),
+        _ => result.table.kind(cause),
+    }
 }
 
 /// Returns the change that relieves the saturated connection of a cause, if it has one.

@@ -9,7 +9,7 @@ use faultline_engine::kernel::Observer;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
-use faultline_types::observation::{DownCause, Observation, Observed, ReplicaRole};
+use faultline_types::observation::{DownCause, FaultClass, Observation, Observed, ReplicaRole};
 use faultline_types::time::{Instant, Span};
 
 use super::Outline;
@@ -164,7 +164,9 @@ impl Observer for History<'_> {
         }
 
         let partition = match seen.what {
-            Observation::FaultBegin { ref name, ref scope, .. } if matches!(&**name, "stop" | "restart") => {
+            Observation::FaultBegin { ref name, ref scope, .. }
+                if matches!(FaultClass::of(name), FaultClass::Stop | FaultClass::Restart) =>
+            {
                 return self.stopping.extend(&scope.processes);
             }
             Observation::Up => return self.starts.push((seen.at, seen.process)),

@@ -11,7 +11,7 @@ use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::fault::{Fault, HostSelector, Mode, ProcessSelector};
 use faultline_scenario::schedule::Timed;
 use faultline_types::id::{FaultId, HostId, Port};
-use faultline_types::observation::{FaultScope, Observation};
+use faultline_types::observation::{FaultClass, FaultScope, Observation};
 use faultline_types::time::{Instant, Span};
 
 use crate::plan::Plan;
@@ -233,9 +233,9 @@ impl Wording<'_> {
             Fault::MtuHole { .. } => format!("{link} dropped large packets"),
             Fault::FlowDelay { .. } => format!("{link} delayed some connections"),
             Fault::FlowLoss { .. } => format!("{link} lost packets"),
-            Fault::Impair { .. } => match fault.kind() {
-                "loss" | "corrupt" => format!("{link} lost packets"),
-                "delay" | "rate" | "slot" => format!("{link} was slow"),
+            Fault::Impair { .. } => match FaultClass::of(fault.kind()) {
+                FaultClass::LossyLink => format!("{link} lost packets"),
+                FaultClass::SlowLink => format!("{link} was slow"),
                 _ => format!("{link} was impaired"),
             },
             _ => return None,

@@ -17,6 +17,7 @@ mod quiet;
 mod releases;
 mod restarts;
 mod sizes;
+mod spellings;
 
 use std::collections::BTreeMap;
 use std::env;
@@ -99,6 +100,11 @@ fn no_broker_catches_up_faster_than_its_disk_or_its_copy_rate() {
 #[test]
 fn no_copy_is_faster_than_its_link_or_its_throttle() {
     fuzz(property_seeds(6, 48), sizes::question, &[("speed", sizes::check_speed), ("never", sizes::check_never)]);
+}
+
+#[test]
+fn equivalent_spellings_of_a_fault_give_the_same_status_and_blame() {
+    spellings::fuzz(property_seeds(12, 200));
 }
 
 #[test]

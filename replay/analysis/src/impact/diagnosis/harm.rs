@@ -1,6 +1,7 @@
 //! The last step of a chain: the state of one connection, process or disk, and the fault that caused it.
 
 use faultline_types::id::{FaultId, ProcessId};
+use faultline_types::observation::FaultClass;
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::{Connection, Delay};
 
@@ -103,7 +104,7 @@ impl Diagnosis<'_> {
     }
 
     pub(super) fn wrong_names(&self, process: ProcessId) -> Option<Hindrance> {
-        let fault = self.state.faults.acting(&["dns"], process, self.state.host(process), self.state.now)?;
+        let fault = self.state.faults.acting(&[FaultClass::Dns], process, self.state.host(process), self.state.now)?;
         Some(Hindrance::blocking(Harm::WrongNames(process), Some(fault)))
     }
 

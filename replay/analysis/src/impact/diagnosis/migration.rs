@@ -3,6 +3,7 @@
 use faultline_invariants::Invariant;
 use faultline_types::id::{FaultId, ProcessId};
 use faultline_types::kafka::migration::{DriverError, DriverState, MigrationState, NodeMode};
+use faultline_types::observation::StepClass;
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::Replica;
 
@@ -138,7 +139,8 @@ impl Diagnosis<'_> {
         let Some(migration) = state.migration.as_ref().filter(|it| it.is_kraft()) else { return false };
         let is_stopped = |voter: &ProcessId| !state.is_running(*voter) && state.faults.stopper(*voter).is_none();
         !migration.has_quorum
-            || state.operations.running(&["roll-back-migration"]).is_some() && state.voters.iter().any(is_stopped)
+            || state.operations.running(&[StepClass::RollBackMigration]).is_some()
+                && state.voters.iter().any(is_stopped)
     }
 
     /// Explains the first violation of a run that has just ended, if a hazard of the migration led to it. `violated`

@@ -4,6 +4,7 @@ use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::mirror::Mirror;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::kafka::connect::{followers_can_reconfigure, topic_refresh};
+use faultline_types::observation::FaultClass;
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::Read;
 
@@ -101,7 +102,7 @@ impl MirrorDiagnosis<'_> {
     /// Explains the wait for a worker that has got SIGTERM and has yet to exit.
     fn shutdown(&self, worker: ProcessId) -> Option<Chain> {
         let faults = &self.target.state.faults;
-        let mut stops = faults.of_kinds(&["stop", "restart"]);
+        let mut stops = faults.of_classes(&[FaultClass::Stop, FaultClass::Restart]);
         let (fault, _) = stops.find(|(id, stop)| faults.is_active(*id) && stop.scope.processes.contains(&worker))?;
         // A restart stays active after the worker is back.
         if faults.stopper(worker) == Some(fault) {

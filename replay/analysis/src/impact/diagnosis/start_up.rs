@@ -1,6 +1,7 @@
 //! Follows a broker that stays away after the fault that stopped it has ended.
 
 use faultline_types::id::ProcessId;
+use faultline_types::observation::FaultClass;
 use faultline_types::time::Instant;
 
 use super::harm::Hindrance;
@@ -77,7 +78,7 @@ impl Diagnosis<'_> {
             // A broker refuses to start if its disk and the metadata no longer belong together.
             None => {
                 let is_involved = |process: &ProcessId| *process == broker || state.voters.contains(process);
-                let losses = state.faults.of_kinds(&["lose-disk"]);
+                let losses = state.faults.of_classes(&[FaultClass::LoseDisk]);
                 chain.faults.extend(losses.filter(|(_, it)| it.scope.processes.iter().any(is_involved)).map(|it| it.0));
             }
         }

@@ -4,6 +4,7 @@ use faultline_scenario::bootstrap;
 use faultline_types::id::{FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::observation::FaultClass;
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::{Replica, Request};
 
@@ -299,7 +300,7 @@ impl Diagnosis<'_> {
             _ if still_leads => {
                 let of_controller = || self.controller(former, since)?.faults.first().copied();
                 // A KRaft broker writes the metadata log before it applies it, so a stalled disk keeps it uninformed too.
-                let disk = self.state.acting_fault(&["stall-disk"], former).filter(|_| self.state.is_kraft());
+                let disk = self.state.acting_fault(&[FaultClass::StallDisk], former).filter(|_| self.state.is_kraft());
                 let is_fenced = !self.has_session(former);
                 let fault = match disk {
                     Some(_) if !is_fenced => None,
@@ -315,7 +316,7 @@ impl Diagnosis<'_> {
     /// Returns the fault that drops a client's packets to a dead broker. Its host would otherwise reset the connection
     /// at once, and no request would time out.
     fn swallowed_close(&self, client: ProcessId, broker: ProcessId, since: Instant) -> Option<FaultId> {
-        if let Some(power_loss) = self.state.acting_fault(&["host-crash"], broker) {
+        if let Some(power_loss) = self.state.acting_fault(&[FaultClass::HostCrash], broker) {
             return Some(power_loss);
         }
         if !matches!(self.state.absent.get(&broker)?, Absence::Killed | Absence::Exited(_) | Absence::Rolled(_)) {

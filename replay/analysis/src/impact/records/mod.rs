@@ -16,7 +16,7 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{ClusterId, ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::transaction::Outcome;
 use faultline_types::kafka::transaction::events::TxnEvent;
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{FaultClass, Observation, Observed};
 use faultline_types::time::Instant;
 
 use self::applications::{Application, Applications};
@@ -171,7 +171,7 @@ impl RecordLedger {
     }
 
     pub(super) fn observe(&mut self, seen: &Observed) {
-        if matches!(&seen.what, Observation::FaultBegin { name, .. } if &**name == "fail-back") {
+        if matches!(&seen.what, Observation::FaultBegin { name, .. } if FaultClass::of(name) == FaultClass::FailBack) {
             self.failback = self.failback.min(seen.at);
         }
         let Some(&(cluster, part)) = self.parts.get(usize::from(seen.process.0)) else { return };

@@ -15,7 +15,7 @@ use super::diagnosis::Reason;
 use super::obstacle::Obstacle;
 use super::parts::TypedCause;
 use super::state::State;
-use super::{CauseId, Recorder, STALL, Symptom, WriteStall};
+use super::{CauseId, CauseKind, Recorder, STALL, Symptom, WriteStall};
 use crate::timeline::{about, size};
 
 /// A recovery or a catch-up, by its index.
@@ -208,11 +208,11 @@ impl SizeLog {
 
 impl Work {
     pub(super) fn obstacle(self, state: &State) -> Obstacle {
-        let id = match self {
-            Self::Recovery(_) => CauseId::Overload,
-            Self::CatchUp(index) => wording::cause_id(state.sizes.catch_ups[index].slowest()),
+        let kind = match self {
+            Self::Recovery(_) => CauseKind::LogRecovery,
+            Self::CatchUp(index) => wording::cause_kind(state.sizes.catch_ups[index].slowest()),
         };
-        Obstacle::Size { work: self, id }
+        Obstacle::Size { work: self, kind }
     }
 }
 

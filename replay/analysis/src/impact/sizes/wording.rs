@@ -7,6 +7,7 @@ use faultline_types::time::Span;
 
 use super::{CatchUp, Recovery, SizeLimit, Work};
 use crate::impact::CauseId;
+use crate::impact::kind::CauseKind;
 use crate::impact::parts::CauseParts;
 use crate::impact::stall::SAMPLE;
 use crate::impact::state::State;
@@ -15,12 +16,12 @@ use crate::timeline::{about, many, size};
 /// A shorter time without a copy is the usual wait for the ISR change.
 const NOTABLE_PAUSE: Span = Span::from_secs(10);
 
-pub(super) fn cause_id(copy: CopyProgress) -> CauseId {
+pub(super) fn cause_kind(copy: CopyProgress) -> CauseKind {
     match (copy.limit, copy.by) {
-        (CopyLimit::LeaderThrottle | CopyLimit::FollowerThrottle, _) => CauseId::Throttle,
-        (_, None) => CauseId::Overload,
-        (CopyLimit::LeaderDisk | CopyLimit::FollowerDisk, Some(_)) => CauseId::DiskFault,
-        (_, Some(_)) => CauseId::NetworkFault,
+        (CopyLimit::LeaderThrottle | CopyLimit::FollowerThrottle, _) => CauseId::Throttle.into(),
+        (_, None) => CauseKind::CatchUp,
+        (CopyLimit::LeaderDisk | CopyLimit::FollowerDisk, Some(_)) => CauseId::DiskFault.into(),
+        (_, Some(_)) => CauseId::NetworkFault.into(),
     }
 }
 

@@ -12,6 +12,7 @@ use faultline_scenario::census::{Census, Fact, Unread};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::{Scenario, start};
 use faultline_types::id::BrokerId;
+use faultline_types::observation::{FaultClass, StepClass};
 
 use crate::options::args::{Format, RunArgs, RunFlags};
 use crate::options::cluster::Chosen;
@@ -183,13 +184,13 @@ fn check_brokers_are_known(chosen: &Chosen, invocation: &Invocation) -> Result<(
 /// Returns whether `--fault` stops or restarts processes, and at most also kills others. Any other schedule is an
 /// experiment rather than maintenance.
 pub(super) fn is_planned_stop(flags: &RunFlags, invocation: &Invocation) -> bool {
-    let kinds =
-        Vec::from_iter(invocation.faults.iter().map(|phrase| faultline_scenario::yaml::phrase::kind_of(phrase)));
-    let mut kinds = kinds.iter().map(String::as_str);
-    let is_planned = |kind: &str| matches!(kind, "stop" | "restart" | "rolling-restart");
+    let class = |phrase: &String| FaultClass::of(&faultline_scenario::yaml::phrase::kind_of(phrase));
+    let mut classes = invocation.faults.iter().map(class);
+    let is_planned =
+        |class| matches!(class, FaultClass::Stop | FaultClass::Restart | FaultClass::Step(StepClass::RollingRestart));
     flags.cut.cut.is_none()
-        && kinds.clone().any(is_planned)
-        && kinds.all(|kind| is_planned(kind) || matches!(kind, "kill" | "host-crash"))
+        && classes.clone().any(is_planned)
+        && classes.all(|class| is_planned(class) || matches!(class, FaultClass::Kill | FaultClass::HostCrash))
 }
 
 /// Returns whether all faults hit the workers of mirrors. That is a question about their lag, and not about a cluster.

@@ -42,6 +42,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_scenario::schedule::Planned;
 use faultline_types::id::{ClusterId, ProcessId};
+use faultline_types::observation::StepClass;
 use faultline_types::time::Span;
 
 use super::answer::MAX_PASSING_OUTAGE;
@@ -532,7 +533,7 @@ impl Effects<'_> {
 
 /// Names the events from which detection and recovery are measured. A `wait` step is not among them.
 pub(crate) fn disturbance(impact: &Impact) -> &'static str {
-    match (impact.steps.iter().any(|step| &*step.kind == "wait"), impact.has_faults) {
+    match (impact.steps.iter().any(|step| StepClass::of(&step.kind) == Some(StepClass::Wait)), impact.has_faults) {
         (false, _) => impact.disturbances().0,
         (true, true) => "fault or change",
         (true, false) => "change",

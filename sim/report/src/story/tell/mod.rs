@@ -12,6 +12,7 @@ use faultline_analysis::impact::{Cause, CauseId, StepResult};
 use faultline_invariants::{Family, Invariant, Violation};
 use faultline_scenario::fault::Fault;
 use faultline_types::id::{FaultId, ProcessId};
+use faultline_types::observation::StepClass;
 use faultline_types::time::{Instant, Span};
 
 use super::History;
@@ -120,8 +121,9 @@ impl Teller<'_> {
 
         for step in &self.outline.result.impact.steps {
             // A recreated topic has new leaders, epochs and offsets, which would make no sense without these steps.
-            let replaces_topic = matches!(&*step.kind, "delete-topic" | "create-topic");
-            let is_told = replaces_topic || is_blamed(&step.id) && &*step.kind != "wait";
+            let class = StepClass::of(&step.kind);
+            let replaces_topic = matches!(class, Some(StepClass::DeleteTopic | StepClass::CreateTopic));
+            let is_told = replaces_topic || is_blamed(&step.id) && class != Some(StepClass::Wait);
             if is_told
                 && let Some(at) = step.start
                 && at <= until

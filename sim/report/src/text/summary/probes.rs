@@ -7,23 +7,35 @@ use faultline_scenario::schedule::FOREVER;
 use faultline_scenario::supervisor::{Platform, StartDeadline, start_deadline, timers};
 use faultline_scenario::topology::Disk;
 use faultline_scenario::{Scenario, start};
+use faultline_types::observation::{FaultClass, StepClass};
 use faultline_types::time::Span;
 
 use crate::plan::Plan;
 
 /// Kinds of fault and step after which a broker may start again.
-const RESTARTS: [&str; 6] = ["kill", "stop", "restart", "host-crash", "rolling-restart", "rolling-upgrade"];
+const RESTARTS: [FaultClass; 6] = [
+    FaultClass::Kill,
+    FaultClass::Stop,
+    FaultClass::Restart,
+    FaultClass::HostCrash,
+    FaultClass::Step(StepClass::RollingRestart),
+    FaultClass::Step(StepClass::RollingUpgrade),
+];
 
 /// Describes the tightest limit that a probe sets on a broker's start, if the run restarts anything.
 pub(super) fn margin(plan: &Plan) -> Option<String> {
-    let restart = plan.schedule.faults.iter().find(|timed| RESTARTS.contains(&timed.fault.kind()))?;
+    let restart = plan.schedule.faults.iter().find(|timed| RESTARTS.contains(&FaultClass::of(timed.fault.kind())))?;
     let scenario = plan.scenario.seen_from(restart.cluster);
     scenario.cluster.kafka.brokers.iter().filter_map(|broker| limit(broker, &scenario)).min().map(|(_, text)| text)
 }
 
 /// Points out that a killed broker came back only because its fault ended, if its supervisor would have left it down.
 pub(super) fn manual_restart(plan: &Plan) -> Option<String> {
-    let kill = plan.schedule.faults.iter().find(|timed| timed.fault.kind() == "kill" && timed.duration != FOREVER)?;
+    let kill = plan
+        .schedule
+        .faults
+        .iter()
+        .find(|timed| FaultClass::of(timed.fault.kind()) == FaultClass::Kill && timed.duration != FOREVER)?;
     let scenario = plan.scenario.seen_from(kill.cluster);
     let kafka = &scenario.cluster.kafka;
     let timers = kafka.brokers.iter().filter_map(|broker| timers(kafka, broker.id)).find(|it| it.back_off.is_none())?;

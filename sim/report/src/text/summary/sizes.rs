@@ -6,18 +6,23 @@ use faultline_scenario::start::logs::{Estimate, active_segments, recovery_limits
 use faultline_scenario::supervisor::{own_key, timers};
 use faultline_scenario::{Scenario, extras, start};
 use faultline_types::kafka::log_size::time_for;
+use faultline_types::observation::{FaultClass, StepClass};
 
 use crate::plan::Plan;
 
 /// Returns the sentences that apply to a run's faults and steps.
 pub(super) fn left_out(plan: &Plan) -> Vec<String> {
-    let hit_by = |kinds: &[&str]| {
-        let timed = plan.schedule.faults.iter().find(|timed| kinds.contains(&timed.fault.kind()))?;
+    let hit_by = |classes: &[FaultClass]| {
+        let timed = plan.schedule.faults.iter().find(|timed| classes.contains(&FaultClass::of(timed.fault.kind())))?;
         Some(plan.scenario.seen_from(timed.cluster))
     };
+    let rolls = [StepClass::RollingRestart, StepClass::RollingUpgrade].map(FaultClass::Step);
+    let shutdowns = [[FaultClass::Stop, FaultClass::Restart], rolls].concat();
+    let empty_disks = [FaultClass::LoseDisk, FaultClass::Step(StepClass::ReplaceBroker)];
+
     let mut all = Vec::new();
-    all.extend(hit_by(&["stop", "restart", "rolling-restart", "rolling-upgrade"]).as_ref().and_then(shutdown));
-    all.extend(hit_by(&["lose-disk", "replace-broker"]).as_ref().and_then(refill));
+    all.extend(hit_by(&shutdowns).as_ref().and_then(shutdown));
+    all.extend(hit_by(&empty_disks).as_ref().and_then(refill));
     all
 }
 

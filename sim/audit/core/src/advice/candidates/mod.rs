@@ -7,7 +7,7 @@ pub(crate) mod supervisor;
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::sizes::SizeLimit;
-use faultline_analysis::impact::{Cause, CauseId, Impact, ReadStall, Relief, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, CauseKind, Impact, ReadStall, Relief, Symptom};
 use faultline_report::result::{RunResult, open_outages, relief, size_limit};
 use faultline_scenario::Scenario;
 use faultline_scenario::clients::idempotent_in_flight;
@@ -44,6 +44,7 @@ pub(super) fn of<'a>(figure: Figure, scenario: &Scenario, result: &'a RunResult,
     let explains = |cause: &&Cause| contributes_to(figure, cause, result);
     let row_of = |cause: &'a Cause| Row {
         cause,
+        kind: faultline_report::result::cause_kind(cause, result),
         impact,
         relief: relief(cause, result),
         size_limit: size_limit(cause, result),
@@ -91,6 +92,7 @@ fn contributes_to(figure: Figure, cause: &Cause, result: &RunResult) -> bool {
 /// The inputs of one row of the table.
 struct Row<'a> {
     cause: &'a Cause,
+    kind: CauseKind,
     impact: &'a Impact,
     relief: Option<Relief>,
     size_limit: Option<SizeLimit>,
@@ -151,9 +153,7 @@ impl Row<'_> {
             CauseId::StaleLeader | CauseId::Reconnect => vec![self.fresher_metadata(Producer)],
             CauseId::ClientIsolated => vec![self.wider_bootstrap(client)],
             CauseId::ControllerUnreachable => vec![self.fresher_metadata(client)],
-            CauseId::Overload
-                if self.cause.explains == Symptom::Violation && self.settings.scenario.cluster.kafka.migrates() =>
-            {
+            _ if self.kind == CauseKind::SlowDualWrite => {
                 // The cluster still counts as one without controllers.
                 let setting = self.settings.raise(Server("metadata.max.idle.interval.ms"), 5_000);
                 vec![merged(setting.map(|setting| Setting {

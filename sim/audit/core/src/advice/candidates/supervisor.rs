@@ -7,6 +7,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::start::logs::{Estimate, active_segments};
 use faultline_scenario::supervisor::{self, Platform, ProbeKind, Timers, own_key, setting_key};
 use faultline_types::id::BrokerId;
+use faultline_types::observation::StepClass;
 use faultline_types::supervisor::Stage;
 use faultline_types::time::Span;
 
@@ -44,7 +45,8 @@ pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec
         }
     }
 
-    if result.impact.steps.iter().any(|step| step.kind.starts_with("rolling-")) {
+    let is_roll = |kind| matches!(StepClass::of(kind), Some(StepClass::RollingRestart | StepClass::RollingUpgrade));
+    if result.impact.steps.iter().any(|step| is_roll(&step.kind)) {
         use CauseId::{MinIsr, NoIsrCandidate, NoQuorum, NoReplica};
         let mut causes = result.impact.causes.iter().filter(|cause| contributes_to(figure, cause, result));
         if let Some(cause) = causes.find(|cause| matches!(cause.id, MinIsr | NoIsrCandidate | NoQuorum | NoReplica)) {
