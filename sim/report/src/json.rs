@@ -7,6 +7,7 @@ use faultline_analysis::checks::exception::{Exception, stated_expectations};
 use faultline_analysis::checks::guests::GuestResults;
 use faultline_analysis::checks::mirrors::MirrorVerdict;
 use faultline_analysis::checks::recovery::Recovery;
+use faultline_analysis::impact::harm::{Condition, Harm};
 use faultline_analysis::timeline::metrics::Summary;
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::topics::TopicNames;
@@ -25,10 +26,10 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::released;
-use crate::result::RunResult;
 use crate::result::effects::{applications, violations};
 use crate::result::outcome::RunReport;
 use crate::result::stated::StatedLimit;
+use crate::result::{RunResult, harm};
 use crate::text::mirrors;
 
 /// Version of the line format.
@@ -40,6 +41,7 @@ pub struct JsonLines<W> {
     names: Names,
     /// Cluster of each process.
     clusters: Vec<ClusterId>,
+    sites: Vec<String>,
     error: Option<io::Error>,
 }
 
@@ -55,7 +57,7 @@ struct Typed<'a, T> {
 impl<W: Write> JsonLines<W> {
     /// Creates a writer.
     pub fn new(out: W) -> Self {
-        Self { out, names: Names::default(), clusters: Vec::new(), error: None }
+        Self { out, names: Names::default(), clusters: Vec::new(), sites: Vec::new(), error: None }
     }
 
     /// Writes the `run` line. `warnings` are about the cluster's settings.
@@ -69,6 +71,7 @@ impl<W: Write> JsonLines<W> {
     ) {
         self.names = Names::of(deployment).with_topics(TopicNames::of(scenario));
         self.clusters = deployment.processes.iter().map(|process| process.cluster).collect();
+        self.sites.clone_from(&scenario.topology.sites);
         let start = Instant::ZERO + scenario.phases.warm_up;
 
         let mut processes = Vec::new();
@@ -301,6 +304,15 @@ pub fn write_report<W: Write>(
         lines.typed("fatal_error", error);
     }
 
+    let harm = harm(&report.result);
+    for outage in &harm.outages {
+        lines.about("partition_outage", outage, outage.cluster, outage.partition);
+    }
+    if report.result.scorecard().has_cluster() {
+        let fields = harm_fields(harm, &lines.sites);
+        lines.typed("harm", &fields);
+    }
+
     for (summary, (name, results)) in impact.clusters.iter().zip(&finished.clusters) {
         lines.cluster(name, summary, results);
     }
@@ -370,6 +382,35 @@ fn summary(result: &RunResult) -> serde_json::Value {
     line["impaired_partitions"] = json!(impact.impaired_partitions);
     line["open_reassignments"] = json!(impact.open_reassignments);
     line
+}
+
+/// Returns the fields of the `harm` line. `sites` holds the names of the sites.
+fn harm_fields(harm: &Harm, sites: &[String]) -> serde_json::Value {
+    let mut by_site = Vec::new();
+    for (site, stalls) in harm.by_site() {
+        by_site.push(json!({
+            "site": sites.get(usize::from(site.0)),
+            "write_stall_ns": stalls.writes,
+            "read_stall_ns": stalls.reads,
+            "cut_off_ns": stalls.cut_off,
+        }));
+    }
+
+    json!({
+        "no_leader": harm.extent(Condition::NoLeader),
+        "offline": harm.extent(Condition::Offline),
+        "below_min_isr": harm.extent(Condition::BelowMinIsr),
+        "smallest_isr": harm.smallest_isr,
+        "sites": by_site,
+        "no_producer_ns": harm.no_producer,
+        "write_outage_outside_ns": harm.outside.map(|outside| outside.length),
+        "outside_never_resumed": harm.outside.is_some_and(|outside| outside.is_open),
+        "lost_records": harm.lost_records,
+        "skipped_records": harm.skipped_records,
+        "reread_records": harm.reread_records,
+        "duplicates": harm.duplicates,
+        "fatal_errors": harm.fatal_errors.len(),
+    })
 }
 
 fn metrics_line(metrics: &Summary, results: &CheckResults) -> serde_json::Value {

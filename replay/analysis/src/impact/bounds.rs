@@ -6,17 +6,20 @@ use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::Figure;
 use faultline_scenario::expect::impact::FigureBound;
+use faultline_scenario::units::show_span;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
 use super::consumption::Consumption;
+use super::harm::{Harm, PendingHarm};
 use super::open::{OpenOutages, WorkloadEnd};
 use super::slow::SlowWrites;
 use super::supervisor::Trouble;
-use super::{Assessment, Impact, Recorder, Survival, assess, supervisor_troubles};
+use super::{Assessment, Impact, Recorder, Survival, assess, stop_diagnosing, supervisor_troubles};
 use crate::checks::checker::CheckResults;
 use crate::checks::expectations::{Met, shown};
+use crate::timeline::about;
 
 /// Measures the impact of a run for its expectations.
 #[derive(Debug)]
@@ -45,7 +48,9 @@ impl FigureChecker {
         let bounds = Some(FigureBound::all(scenario)).filter(|bounds| !bounds.is_empty())?;
         let mut scenario = scenario.clone();
         scenario.phases.warm_up = start - Instant::ZERO;
-        Some(Self { bounds, recorder: Box::new(Recorder::new(&scenario)), visibility })
+        let mut recorder = Box::new(Recorder::new(&scenario));
+        stop_diagnosing(&mut recorder);
+        Some(Self { bounds, recorder, visibility })
     }
 
     /// Handles an observation.
@@ -63,8 +68,11 @@ impl FigureChecker {
         let consumption = Consumption::of(&self.recorder, now);
         let slow = SlowWrites::longest(&self.recorder);
         let troubles = supervisor_troubles(&self.recorder);
+        let harm = PendingHarm::of(&self.recorder, now);
         let Assessment { impact, survival, .. } = assess(*self.recorder, now, results, clusters);
+        let open = OpenOutages::of(&impact, workload_end, now, results.recovery.is_some());
         let measured = Measured {
+            harm: harm.finish(&impact, open),
             impact,
             survival,
             consumption,
@@ -75,12 +83,12 @@ impl FigureChecker {
             has_controllers: one + several > Span::ZERO
                 && self.visibility.intersects(Visibility::BROKERS | Visibility::METADATA_LOG),
         };
-        let open = OpenOutages::of(&measured.impact, workload_end, now, results.recovery.is_some());
-        results.expectations.extend(self.bounds.iter().map(|bound| result(bound, measured.value(bound.figure), open)));
+        results.expectations.extend(self.bounds.iter().map(|bound| result(bound, &measured, open)));
     }
 }
 
 struct Measured {
+    harm: Harm,
     impact: Impact,
     survival: Survival,
     consumption: Consumption,
@@ -94,7 +102,7 @@ struct Measured {
 impl Measured {
     /// Returns a figure, or `None` if it is zero only because nothing happened that it measures.
     fn value(&self, figure: Figure) -> Option<u64> {
-        let Self { impact, consumption, .. } = self;
+        let Self { harm, impact, consumption, .. } = self;
         let has_writes = impact.summary.counts.sent > 0;
         let has_reads = has_reads(impact);
         let transactions = impact.transactions.total();
@@ -102,6 +110,7 @@ impl Measured {
             |is_counted: fn(&Trouble) -> bool| self.troubles.iter().filter(|it| is_counted(it)).count() as u64;
         let (value, is_known) = match figure {
             Figure::WriteOutage => (impact.write_outage().as_ns(), has_writes),
+            Figure::WriteOutageOutside => (harm.outside?.length.as_ns(), true),
             Figure::ReadOutage => (impact.read_outage().as_ns(), has_reads || has_mirrored(impact, consumption)),
             Figure::ConsumerDelay => (impact.consumer_delay().as_ns(), has_reads),
             Figure::SlowWrites => (self.slow.map_or(0, |it| it.duration.as_ns()), has_writes),
@@ -110,15 +119,15 @@ impl Measured {
                 (longest.as_ns(), has_writes && impact.applications.is_empty())
             }
             Figure::Availability => (impact.availability_ppm?, true),
-            Figure::LostRecords => (impact.lost_records(), has_writes && self.has_final_logs),
+            Figure::LostRecords => (harm.lost_records, has_writes && self.has_final_logs),
             Figure::LostCopies => (self.survival.lost_copies, has_writes && self.has_final_logs),
             Figure::LostEverywhere => (self.survival.lost_everywhere, has_writes && self.has_final_logs),
             Figure::CrashLoops => (troubles(Trouble::is_crash_loop), self.is_simulated),
             Figure::CutShutdowns => (troubles(Trouble::is_cut_short), self.is_simulated),
-            Figure::SkippedRecords => (impact.skipped_records(), has_reads),
+            Figure::SkippedRecords => (harm.skipped_records, has_reads),
             Figure::UnreadRecords => (consumption.readers.values().map(|it| it.unread).max()?, has_reads),
-            Figure::RereadRecords => (impact.reread_records, has_reads),
-            Figure::Duplicates => (impact.duplicates, has_writes && self.has_final_logs),
+            Figure::RereadRecords => (harm.reread_records, has_reads),
+            Figure::Duplicates => (harm.duplicates, has_writes && self.has_final_logs),
             Figure::FailedSends => (impact.failed_sends(), has_writes),
             Figure::FailedRebalances => (impact.failed_rebalances, has_reads),
             Figure::SplitBrain => (impact.split_brain.as_ns(), self.has_controllers),
@@ -127,17 +136,19 @@ impl Measured {
             Figure::LsoStall => (impact.transactions.longest_lso_stall().as_ns(), transactions.is_some()),
             Figure::AbortedTransactions => (transactions?.aborted, true),
             Figure::UnknownTransactions => (transactions?.unknown, true),
-            Figure::FatalErrors => (impact.transactions.fatal_errors.len() as u64, transactions.is_some()),
+            Figure::FatalErrors => (harm.fatal_errors.len() as u64, transactions.is_some()),
         };
         (is_known || value > 0).then_some(value)
     }
 }
 
-fn result(bound: &FigureBound, value: Option<u64>, open: OpenOutages) -> Met {
+fn result(bound: &FigureBound, measured: &Measured, open: OpenOutages) -> Met {
+    let value = measured.value(bound.figure);
     // A longer run would have a worse figure. Sends fail once their timeouts have passed.
     let would_miss = match bound.figure {
         Figure::WriteOutage | Figure::FailedSends => open.writes && bound.bound.max < u64::MAX,
         Figure::ReadOutage | Figure::ConsumerDelay => open.reads && bound.bound.max < u64::MAX,
+        Figure::WriteOutageOutside => measured.harm.outside.is_some_and(|it| it.is_open) && bound.bound.max < u64::MAX,
         Figure::Availability => open.writes && bound.bound.min > 0,
         _ => false,
     };
@@ -146,6 +157,9 @@ fn result(bound: &FigureBound, value: Option<u64>, open: OpenOutages) -> Met {
     // `--deny` names its check after the figure. Campaigns print this text without the run's findings.
     let denied = bound.check.as_ref().filter(|name| **name == bound.figure.word().replace('_', "-"));
     let what = match (value, denied) {
+        _ if bound.is_outside_gate() => {
+            outside_gate(value.map(Span::from_ns), would_miss, Span::from_ns(bound.bound.max))
+        }
         (Some(value), Some(name)) if bound.bound.max == 0 => {
             format!("{name}: {}{remark} (limit: --deny {name})", shown(value, bound.figure.unit()))
         }
@@ -162,6 +176,18 @@ fn result(bound: &FigureBound, value: Option<u64>, open: OpenOutages) -> Met {
         since: None,
         check: None,
     }
+}
+
+/// Describes the result of `--max-outage-outside` in the words of the other gates.
+fn outside_gate(outage: Option<Span>, is_open: bool, limit: Span) -> String {
+    let text = match outage {
+        None => "no record was sent, so nothing was measured".to_owned(),
+        Some(_) if is_open => "writes never resumed outside the failed site".to_owned(),
+        // Rounding must not make the two look equal.
+        Some(outage) if about(outage) == about(limit) => format!("write outage of {outage} outside the failed site"),
+        Some(outage) => format!("write outage of {} outside the failed site", about(outage)),
+    };
+    format!("{text} (limit: --max-outage-outside {})", show_span(limit))
 }
 
 /// Returns whether a consumer received a record or waited for one.

@@ -23,6 +23,7 @@ mod faults;
 mod followers;
 mod halts;
 mod handover;
+pub mod harm;
 mod kind;
 mod libraries;
 mod loss;

@@ -7,7 +7,7 @@ use super::consumption::outage_of;
 use super::{Impact, Recorder};
 
 /// Shortest wait that counts. On a link that stays slow, some request is always waiting when the run ends.
-const MIN_LENGTH: Span = Span::from_secs(20);
+pub(super) const MIN_LENGTH: Span = Span::from_secs(20);
 
 /// The kinds of outage that had not ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

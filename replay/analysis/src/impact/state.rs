@@ -21,6 +21,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::Replication;
 use super::faults::{self, Fault, Faults};
+use super::harm::{PartitionLog, Separations};
 use super::migration::Migration;
 use super::obstacle::Obstacle;
 use super::operations::{Identity, Operations, StepName};
@@ -98,6 +99,9 @@ pub(super) struct State {
     /// The process behind each member that has had an assignment.
     pub(super) member_processes: ChunkedMap<MemberId, ProcessId>,
     pub(super) partitions: ChunkedMap<TopicPartition, Partition>,
+    /// The partitions' outages, for the record of harm.
+    pub(super) service: PartitionLog,
+    pub(super) separations: Separations,
     /// The `acks` of each real client's latest record.
     pub(super) real_acks: ChunkedMap<ProcessId, Acks>,
 }
@@ -235,6 +239,8 @@ impl State {
             ensembles: Ensembles::default(),
             succession: Succession::default(),
             partitions: ChunkedMap::new(),
+            service: PartitionLog::new(start),
+            separations: Separations::default(),
             real_acks: ChunkedMap::new(),
         }
     }
@@ -250,6 +256,9 @@ impl State {
                 let known = self.partitions.entry(id).or_default();
                 known.epoch = epoch;
                 known.leader = Some(leader);
+                if !self.absent.contains_key(&leader) {
+                    self.service.on_leader(id, leader, seen.at);
+                }
             }
         }
         if !self.operations.metadata.is_obsolete(seen) && !self.is_of_other_ensemble(seen) {
@@ -277,6 +286,9 @@ impl State {
         if self.succession.observe(seen) {
             self.on_elected(process);
         }
+        if matches!(seen.what, Observation::Pause | Observation::Resume) && self.is_broker(process) {
+            self.service.on_pause(process, matches!(seen.what, Observation::Pause), self.now);
+        }
         match &seen.what {
             Observation::Migration { event: MigrationEvent::QuorumRemoved } => {
                 self.partitions.values_mut().for_each(|known| known.epoch = -1);
@@ -289,11 +301,13 @@ impl State {
                     text: text.clone(),
                     scope: (**scope).clone(),
                 };
+                self.separations.begin(*fault, active.class, scope, self.now);
                 self.faults.begin(*fault, active, &self.deployment);
                 self.last_fault = Some(self.now);
             }
             Observation::FaultEnd { fault } => {
                 self.faults.end(*fault, self.now);
+                self.separations.end(*fault, self.now);
                 self.last_fault = Some(self.now);
             }
             Observation::Down { cause, .. } => self.on_down(process, cause),
@@ -331,8 +345,10 @@ impl State {
                         known.elections.push((previous, seen.at));
                     }
                     known.replaced = previous.map(|previous| (previous, seen.at)).or(known.replaced);
+                    self.service.on_leader(*partition, process, seen.at);
                 }
             }
+            Observation::LeaderEnd { partition, .. } => self.service.on_resignation(*partition, process, seen.at),
             Observation::SendFail {
                 partition,
                 error:
@@ -371,7 +387,7 @@ impl State {
             Observation::GroupState { group, .. } => _ = self.rebalancing.insert(group.clone()),
             Observation::IsrChange { partition, leader_epoch, isr } => self.on_proposal(*partition, *leader_epoch, isr),
             Observation::IsrLocal { partition, leader_epoch, isr, maximal_isr, .. } => {
-                self.on_isr(*partition, *leader_epoch, isr.len(), maximal_isr);
+                self.on_isr(*partition, *leader_epoch, isr, maximal_isr);
             }
             _ => {}
         }
@@ -481,6 +497,10 @@ impl State {
             }
             _ => _ = self.exits.remove(&process),
         }
+        if self.is_broker(process) {
+            let is_planned = matches!(absence, Absence::Rolled(_)) || self.faults.ends_with_stop(&fault);
+            self.service.on_down(process, is_planned, self.now);
+        }
         self.stop(process, absence, fault.or(of_dir));
         self.failed_tasks.remove(&process);
         self.withholding.remove(&process);
@@ -519,7 +539,7 @@ impl State {
         }
     }
 
-    fn on_isr(&mut self, partition: TopicPartition, epoch: i32, committed: usize, maximal: &[BrokerId]) {
+    fn on_isr(&mut self, partition: TopicPartition, epoch: i32, committed: &[BrokerId], maximal: &[BrokerId]) {
         let known = self.partitions.entry(partition).or_default();
         if epoch < known.epoch {
             return;
@@ -529,7 +549,8 @@ impl State {
             known.isr_exits.push((*replica, self.now));
         }
         known.isr = isr;
-        known.committed = Some(committed);
+        known.committed = Some(committed.len());
+        self.service.on_isr(partition, processes(&self.brokers, committed), self.now);
         // Any other partition starts with all its replicas in sync, and only steps change its assignment.
         let is_preset =
             self.preset.constraints(partition.topic).is_some() || self.preset.partition(partition).is_some();
@@ -554,6 +575,9 @@ impl State {
         let lowered_by = min_isr.step.filter(|_| is_below(initial) && !is_refusing);
         known.under_replicated.set(is_under, now);
         known.under_min_isr.set(is_refusing, now);
+        if known.committed.is_some() {
+            self.service.on_min_isr(id, is_refusing, self.now);
+        }
         match (known.lowered.last_mut().filter(|period| period.until == Instant::MAX), lowered_by) {
             (Some(period), None) => period.until = now,
             (None, Some(step)) => known.lowered.push(Lowered { from: now, until: Instant::MAX, initial, step }),
@@ -564,6 +588,7 @@ impl State {
     /// Lets a replacement process take the place of the broker's previous one.
     fn on_registered(&mut self, broker: BrokerId, process: ProcessId) {
         self.resume(process);
+        self.service.on_return(process);
         let Some(old) = self.brokers.insert(broker, process).filter(|old| *old != process) else { return };
         for known in self.partitions.values_mut() {
             if known.replicas.remove(&old) {
@@ -595,6 +620,7 @@ impl State {
             Change::PartitionAdded(partition) => _ = self.added.insert(*partition),
             Change::TopicDeleted(topic) => {
                 let now = self.now;
+                self.service.on_topic_deleted(*topic, now);
                 for (_, known) in self.partitions.iter_mut().filter(|(id, _)| id.topic == *topic) {
                     known.under_replicated.set(false, now);
                     known.under_min_isr.set(false, now);

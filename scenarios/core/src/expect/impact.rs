@@ -1,6 +1,8 @@
 //! Bounds on the figures of the verdict.
 //! [`extras`](crate::extras) describes how a scenario stores them.
 
+use faultline_types::time::Span;
+
 use super::{Bound, Expect, Figure, Severity};
 use crate::guest::MetricCheck;
 use crate::scenario::Scenario;
@@ -8,6 +10,8 @@ use crate::units::Share;
 
 const TOTALS: &str = "totals";
 pub(crate) const CHECKS: &str = "checks";
+/// The name of the check that stands for the gate `--max-outage-outside`.
+const MAX_OUTAGE_OUTSIDE: &str = "max-outage-outside";
 
 /// The ids of the findings for which `--deny` adds a check of that name. A test of the audit's policy keeps it complete.
 const DENIABLE: &[&str] = &[
@@ -57,6 +61,21 @@ impl FigureBound {
         [&scenario.expect].into_iter().chain(others).flat_map(|it| &it.guests).filter_map(Self::load).collect()
     }
 
+    /// Returns the bound that stands for the gate `--max-outage-outside`.
+    pub fn outside_gate(limit: Span) -> Self {
+        Self {
+            figure: Figure::WriteOutageOutside,
+            bound: Bound { min: 0, max: limit.as_ns() },
+            severity: Severity::Critical,
+            check: Some(MAX_OUTAGE_OUTSIDE.to_owned()),
+        }
+    }
+
+    /// Returns whether it stands for the gate `--max-outage-outside`.
+    pub fn is_outside_gate(&self) -> bool {
+        self.figure == Figure::WriteOutageOutside && self.name() == Some(MAX_OUTAGE_OUTSIDE)
+    }
+
     pub(crate) fn section(&self) -> &'static str {
         if self.check.is_some() { CHECKS } else { TOTALS }
     }
@@ -65,9 +84,9 @@ impl FigureBound {
         self.check.as_deref().filter(|name| !name.is_empty())
     }
 
-    /// Returns whether it stands for the gate `--deny ID`, which applies to any cluster.
+    /// Returns whether it stands for a gate such as `--deny ID`, which applies to any cluster.
     pub(super) fn is_gate(&self) -> bool {
-        self.name().is_some_and(|name| DENIABLE.contains(&name))
+        self.is_outside_gate() || self.name().is_some_and(|name| DENIABLE.contains(&name))
     }
 
     /// Returns the id under which a run fails, such as `totals.write_outage`.

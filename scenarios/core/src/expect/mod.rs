@@ -281,5 +281,7 @@ words!(
         CutShutdowns = "shutdown_cut_short", Count;
         /// Acknowledged records that no surviving cluster has.
         LostEverywhere = "lost_everywhere", Count;
+        /// The write outage without the time in which a producer was itself cut off.
+        WriteOutageOutside = "write_outage_outside", Span;
     }
 );

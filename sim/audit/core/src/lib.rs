@@ -268,7 +268,7 @@ fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunRes
 
     let mut partitions: BTreeMap<TopicPartition, Measured> = BTreeMap::new();
     let unharmed = Measured { seed, ..Measured::default() };
-    for stall in covered.clone() {
+    for stall in covered {
         let measured = partitions.entry(stall.partition).or_insert(unharmed);
         measured.is_blocked |= outlasts(stall, end);
         measured.write_outage_ns = measured.write_outage_ns.max(stall.duration());
@@ -276,10 +276,6 @@ fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunRes
     for loss in &impact.losses {
         partitions.entry(loss.partition).or_insert(unharmed).lost_records += loss.records;
     }
-
-    // An application that waits for its transaction sends nothing, so it has no write stall.
-    let waits = impact.transactions.waits.iter().filter(|wait| is_covered(wait.producer));
-    let outages = covered.map(|stall| stall.duration()).chain(waits.map(|wait| wait.until - wait.from));
 
     let failed = impact.steps.iter().find(|step| step.outcome != Some(StepOutcome::Done));
     let is_untested = |finding: &Finding| finding.kind == FindingKind::UntestedFaults && finding.status != Status::Pass;
@@ -291,7 +287,7 @@ fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunRes
         findings: result.findings().to_vec(),
         partitions,
         is_blocked,
-        covered_outage: outages.fold(impact.longest_without_producer(), Span::max),
+        covered_outage: faultline_report::result::harm(result).write_outage_outside(failure.isolated),
         never_resumed: !metrics.recovered
             && (impact.worst_stall().is_some_and(|stall| !stall.resumed) || !impact.no_producer.is_empty()),
         latency: before.map_or(Span::ZERO, |phase| phase.latency_p50_ns),

@@ -46,8 +46,11 @@ impl Metric {
 }
 
 /// The metrics, in the order of the table.
-const METRICS: [Metric; 24] = [
+const METRICS: [Metric; 25] = [
     metric("write_outage", "write outage (s)", |run, _| seconds(run.impact.write_outage())),
+    metric("write_outage_outside", "write outage outside the failed site (s)", |run, _| {
+        seconds(faultline_report::result::harm(run).outside.map_or(Span::ZERO, |outside| outside.length))
+    }),
     metric("read_outage", "read outage (s)", |run, _| seconds(run.impact.read_outage())),
     metric("lost_records", "acknowledged records lost", |run, _| run.impact.lost_records() as f64)
         .in_json("records acknowledged and lost"),

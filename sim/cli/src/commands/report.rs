@@ -130,7 +130,7 @@ pub(crate) fn write(
     let mut other_seeds = None;
     let mut page = html::with_reruns(collector, &finished, |result, timeline| {
         result.enforce(&gates);
-        is_rejected = gates.is_any() && gates.rejects(result.status());
+        is_rejected = (gates.is_any() || invocation.max_outage_outside.is_some()) && gates.rejects(result.status());
         printed =
             writeln!(out, "{}", Summary::new(&plan, &finished, timeline).headline(result)).and_then(|()| out.flush());
         if args.kind == Kind::Page {

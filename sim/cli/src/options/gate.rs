@@ -8,6 +8,7 @@ use faultline_record::record::Outcome;
 use faultline_report::result::gates::{Gates, is_gate};
 use faultline_report::result::limits::Limits;
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::impact::FigureBound;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::kafka::config::Acks;
 use faultline_types::time::Span;
@@ -47,6 +48,7 @@ pub enum FailOn {
 const MAX_READ_OUTAGE: &str = "max-read-outage";
 const MAX_DUPLICATES: &str = "max-duplicates";
 pub(super) const MAX_MIRROR_LAG: &str = "max-mirror-lag";
+pub(crate) const MAX_OUTAGE_OUTSIDE: &str = "max-outage-outside";
 const MAX_LAG: &str = "max-lag";
 pub(crate) const HEADING: &str = "CI gates (exit status 1 if a run misses one)";
 const FAIL_ON: &str = "fail_on";
@@ -91,12 +93,16 @@ pub(crate) fn of_audit() -> Vec<Arg> {
 }
 
 /// Returns the gates that the released [`GateArgs`] has no fields for.
-fn newer_gates() -> [Arg; 6] {
+fn newer_gates() -> [Arg; 7] {
     let option = |name: &'static str| Arg::new(name).long(name);
     let ids = |name, parse: fn(&str) -> Result<String, String>| {
         option(name).value_name("ID").value_parser(parse).value_delimiter(',').action(ArgAction::Append)
     };
     [
+        option(MAX_OUTAGE_OUTSIDE).value_name("SPAN").value_parser(span).help(
+            "Maximum write outage outside the failed site, such as `60s`: like --max-outage, without the time in which \
+             a producer is itself cut off while another is not",
+        ),
         option(MAX_READ_OUTAGE).value_name("SPAN").value_parser(span).help(
             "Maximum read outage, such as `55s`: the time for which an acknowledged record or a commit waits for any \
              one consumer, group or mirror",
@@ -163,6 +169,23 @@ pub(crate) fn bound_mirrors(scenario: &mut Scenario, limit: Option<Span>) -> Res
     Ok(())
 }
 
+/// Applies `--max-outage-outside`, in place of any limit that the scenario has from an earlier command.
+///
+/// # Errors
+/// The flag was given, and there is no Kafka cluster.
+pub(crate) fn bound_outage_outside(scenario: &mut Scenario, limit: Option<Span>) -> Result<(), Failure> {
+    let Some(limit) = limit else { return Ok(()) };
+    if !scenario.cluster.has_kafka() {
+        let why = "measures Kafka producers, and this scenario has no Kafka cluster; use --max-outage";
+        return Err(Failure::Input(format!("--{MAX_OUTAGE_OUTSIDE} {why}")));
+    }
+
+    let checks = &mut scenario.expect.guests;
+    checks.retain(|check| FigureBound::load(check).is_none_or(|bound| !bound.is_outside_gate()));
+    checks.push(FigureBound::outside_gate(limit).store());
+    Ok(())
+}
+
 /// Returns the gate that only sessions have. Simulated consumers always get the time to catch up.
 pub(crate) fn max_lag() -> Arg {
     Arg::new(MAX_LAG).long(MAX_LAG).value_name("N").value_parser(value_parser!(u64)).help_heading(HEADING).help(
@@ -194,12 +217,14 @@ pub(crate) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         _ => Scope::Run,
     };
     policy.check(scope).map_err(|why| clap::Error::raw(ErrorKind::InvalidValue, why))?;
-    if matches!(scope, Scope::Application | Scope::Migration | Scope::Session | Scope::Stored)
-        && matches.contains_id(MAX_MIRROR_LAG)
+    let has_new_runs = !matches!(scope, Scope::Application | Scope::Session | Scope::Stored);
+    for (gate, applies) in
+        [(MAX_MIRROR_LAG, has_new_runs && scope != Scope::Migration), (MAX_OUTAGE_OUTSIDE, has_new_runs)]
     {
-        let why =
-            format!("--{MAX_MIRROR_LAG} applies to new runs with simulated clients: use `run`, `fuzz` or `audit`");
-        return Err(clap::Error::raw(ErrorKind::ArgumentConflict, why));
+        if !applies && matches.contains_id(gate) {
+            let why = format!("--{gate} applies to new runs with simulated clients: use `run`, `fuzz` or `audit`");
+            return Err(clap::Error::raw(ErrorKind::ArgumentConflict, why));
+        }
     }
 
     // The audit's own limits on these figures are part of its goal.

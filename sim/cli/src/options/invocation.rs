@@ -11,7 +11,7 @@ use faultline_types::time::Span;
 use super::changes::length;
 use super::cluster::EXCLUDE;
 use super::cut::FAULT;
-use super::gate::{self, ALLOW, DENY, MAX_MIRROR_LAG};
+use super::gate::{self, ALLOW, DENY, MAX_MIRROR_LAG, MAX_OUTAGE_OUTSIDE};
 use super::kafka_jars::KafkaJars;
 use super::project::Places;
 use crate::input::render::OFFLINE;
@@ -23,6 +23,7 @@ pub(crate) struct Invocation {
     /// `--allow` and `--deny`.
     pub(crate) policy: Policy,
     pub(crate) max_mirror_lag: Option<Span>,
+    pub(crate) max_outage_outside: Option<Span>,
     /// The phrases of `--fault`.
     pub(crate) faults: Vec<String>,
     /// The patterns of `--exclude`.
@@ -45,6 +46,7 @@ impl Invocation {
             gates: gate::read(root, matches)?,
             policy: Policy::new(typed.values(ALLOW), typed.values(DENY)),
             max_mirror_lag: typed.values(MAX_MIRROR_LAG).last().and_then(|text| length(text)),
+            max_outage_outside: typed.values(MAX_OUTAGE_OUTSIDE).last().and_then(|text| length(text)),
             faults: typed.values(FAULT),
             excluded: typed.values(EXCLUDE),
             is_offline: typed.has(OFFLINE),
@@ -56,7 +58,7 @@ impl Invocation {
 
     /// Returns whether the gates change the scenario, so that they cannot apply to a recording.
     pub(crate) fn gates_change_scenario(&self) -> bool {
-        self.policy.changes_scenario() || self.max_mirror_lag.is_some()
+        self.policy.changes_scenario() || self.max_mirror_lag.is_some() || self.max_outage_outside.is_some()
     }
 }
 

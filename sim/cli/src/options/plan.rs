@@ -138,6 +138,7 @@ pub(crate) fn change(scenario: &mut Scenario, changes: &Changes, invocation: &In
     }
     invocation.policy.bound(scenario);
     gate::bound_mirrors(scenario, invocation.max_mirror_lag)?;
+    gate::bound_outage_outside(scenario, invocation.max_outage_outside)?;
     changes.of_workload(invocation).apply(scenario).map_err(Failure::Input)?;
     extend_warm_up(scenario).map_err(Failure::Input)
 }

@@ -6,7 +6,7 @@ use faultline_report::text::command::command;
 use serde::{Deserialize, Serialize};
 
 use super::args::RunFlags;
-use super::gate::{ALLOW, DENY, GateArgs, MAX_MIRROR_LAG};
+use super::gate::{ALLOW, DENY, GateArgs, MAX_MIRROR_LAG, MAX_OUTAGE_OUTSIDE};
 use super::invocation::Invocation;
 use crate::commands::run::print::OutputFlags;
 use crate::input::STANDARD_INPUT;
@@ -103,7 +103,8 @@ impl RepeatCommand {
                         DENY => Policy::new(Vec::new(), vec![value.clone()]),
                         _ => Policy::default(),
                     };
-                    let changes_scenario = policy.changes_scenario() || option.get_id() == MAX_MIRROR_LAG;
+                    let changes_scenario = policy.changes_scenario()
+                        || [MAX_MIRROR_LAG, MAX_OUTAGE_OUTSIDE].contains(&option.get_id().as_str());
                     if changes_scenario { &mut others } else { &mut gates }.extend([word, value]);
                 }
                 None => others.push(word),

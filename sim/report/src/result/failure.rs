@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::ops::ControlFlow;
 
 use faultline_analysis::impact::parts::CauseParts;
-use faultline_analysis::impact::{Cause, CauseId, STALL, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, STALL, Symptom, WriteStall};
 use faultline_invariants::Invariant;
 use faultline_record::record::Checkpoint;
 use faultline_run::guard::{PANIC, guard};
@@ -21,9 +21,9 @@ use faultline_types::kafka::metrics::Metric;
 use faultline_types::time::Span;
 
 use super::answer::Status;
-use super::causes;
 use super::gates::{FAIL_ON_NO_RECOVERY, FAIL_ON_SPLIT_BRAIN, Gates, is_gate};
 use super::limits::FAIL_ON_DEGRADED;
+use super::{causes, outside};
 use crate::plan::Plan;
 use crate::result::{Finding, Kind, RunResult, open_outages};
 use crate::story::split_brain::SplitBrains;
@@ -110,14 +110,14 @@ pub(crate) fn main_cause(symptom: Symptom, result: &RunResult) -> Option<&Cause>
 
     let gate = result.missed_gates().first().map(|(flag, _)| *flag);
     let main = match (symptom, gate) {
+        (Symptom::WriteOutage, _) if result.misses_outside => {
+            outside::worst_stall(&result.harm, &result.impact).and_then(|stall| cause_of_stall(stall, result))
+        }
         // The causes are already in the order of the warnings.
         (_, Some(FAIL_ON_DEGRADED)) => None,
         (Symptom::WriteOutage, Some("--min-availability")) => all().min_by_key(|cause| Reverse(cause.duration)),
         (Symptom::WriteOutage, _) => match result.impact.worst_stall() {
-            Some(stall) if stall.duration() == result.impact.write_outage() => {
-                let of_kind = || all().filter(|cause| stall.causes.first() == Some(&cause.id));
-                of_kind().find(|cause| (stall.from..=stall.until).contains(&cause.at)).or(of_kind().next())
-            }
+            Some(stall) if stall.duration() == result.impact.write_outage() => cause_of_stall(stall, result),
             // No producer was running, or a transaction was blocked.
             _ => all().min_by_key(|cause| Reverse(cause.duration)),
         },
@@ -128,6 +128,16 @@ pub(crate) fn main_cause(symptom: Symptom, result: &RunResult) -> Option<&Cause>
         _ => None,
     };
     main.or(Some(first))
+}
+
+fn cause_of_stall<'a>(stall: &WriteStall, result: &'a RunResult) -> Option<&'a Cause> {
+    let of_kind = || causes_of(Symptom::WriteOutage, result).filter(|cause| stall.causes.first() == Some(&cause.id));
+    of_kind().find(|cause| (stall.from..=stall.until).contains(&cause.at)).or(of_kind().next())
+}
+
+/// Returns the figure that the expectation `id` limits, if it limits one.
+pub(super) fn figure(id: &str, scenario: &Scenario) -> Option<Figure> {
+    FigureBound::all(scenario).into_iter().find(|bound| bound.id() == id).map(|bound| bound.figure)
 }
 
 fn causes_of(symptom: Symptom, result: &RunResult) -> impl Iterator<Item = &Cause> {
@@ -141,8 +151,8 @@ pub fn symptom(id: &str, scenario: &Scenario, result: &RunResult) -> Option<Symp
     if is_gate(id) {
         return symptom_of_gate(id, result);
     }
-    if let Some(bound) = FigureBound::all(scenario).into_iter().find(|bound| bound.id() == id) {
-        return Some(symptom_of_figure(bound.figure, result));
+    if let Some(figure) = figure(id, scenario) {
+        return Some(symptom_of_figure(figure, result));
     }
 
     scenario.cluster_ids().map(|cluster| scenario.seen_from(cluster)).find_map(|one| {
@@ -236,7 +246,11 @@ fn symptom_of_measure(what: Measure, bound: Bound, result: &RunResult) -> Option
 
 fn symptom_of_figure(figure: Figure, result: &RunResult) -> Symptom {
     match figure {
-        Figure::WriteOutage | Figure::SlowWrites | Figure::BlockedSends | Figure::Availability => Symptom::WriteOutage,
+        Figure::WriteOutage
+        | Figure::WriteOutageOutside
+        | Figure::SlowWrites
+        | Figure::BlockedSends
+        | Figure::Availability => Symptom::WriteOutage,
         Figure::ReadOutage | Figure::ConsumerDelay | Figure::UnreadRecords | Figure::RereadRecords => {
             Symptom::ConsumerDelay
         }

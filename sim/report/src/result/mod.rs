@@ -21,6 +21,7 @@ pub mod guest_metrics;
 pub mod limits;
 pub mod marks;
 pub mod outcome;
+mod outside;
 pub mod scorecard;
 pub mod stated;
 mod verdict;
@@ -30,6 +31,7 @@ use std::ops::ControlFlow;
 
 use faultline_analysis::impact::bounds::has_reads;
 use faultline_analysis::impact::consumption::{Consumption, MirrorProgress};
+use faultline_analysis::impact::harm::{Harm, PendingHarm};
 use faultline_analysis::impact::open::{OpenOutages, WorkloadEnd};
 use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::records::Move;
@@ -45,6 +47,7 @@ use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::Figure;
 use faultline_types::defect::Defect;
 use faultline_types::time::Span;
 
@@ -95,6 +98,8 @@ pub struct RunResult {
     pub guests: Option<GuestMetrics>,
     /// The parts that ran Kafka's own code, if any did.
     pub code: Option<Code>,
+    /// The measured harm.
+    harm: Harm,
     /// The applications' failovers and failbacks.
     pub(crate) moves: Vec<Move>,
     /// The lost records, by whether another cluster has them.
@@ -111,6 +116,8 @@ pub struct RunResult {
     pub(crate) denied: Vec<StatedLimit>,
     /// The symptom that the first missed expectation limits.
     unexpected: Option<Symptom>,
+    /// Whether that expectation limits the write outage outside the failed site.
+    misses_outside: bool,
     /// The findings before any gate is applied.
     measured: Vec<Finding>,
     gates: Gates,
@@ -122,6 +129,7 @@ impl RunResult {
     /// Builds the result of a finished run of `scenario` that `recorder` has observed.
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let consumption = Consumption::of(&recorder, finished.outcome.ended);
+        let harm = PendingHarm::of(&recorder, finished.outcome.ended);
         let review = Review::of(&recorder);
         let sizes = SizeReport::of(&recorder);
         let moves = Move::all(&recorder);
@@ -134,10 +142,11 @@ impl RunResult {
             assess(recorder, finished.outcome.ended, &finished.judgement, &finished.clusters);
         let open =
             OpenOutages::of(&impact, workload_end, finished.outcome.ended, finished.judgement.recovery.is_some());
+        let harm = harm.finish(&impact, open);
         let topics = TopicNames::of(scenario).with_results(&finished.clusters, &finished.mirrors);
 
         let mut findings = violations::findings(finished, &topics);
-        findings.extend(effects::of(scenario, finished, &impact, survival, &consumption, slow, &table));
+        findings.extend(effects::of(scenario, finished, &impact, survival, &consumption, slow));
         if let Some(slow) = slow_partition
             && findings.iter().all(|finding| finding.kind != Kind::SlowWrites)
         {
@@ -145,9 +154,10 @@ impl RunResult {
         }
         effects::add_lasting_harm(open, deleted, &mut findings);
         effects::add_unfinished_copies(&sizes, finished, &mut findings);
-        findings.extend(effects::unsafe_stop(&impact, &table, &topics));
+        findings.extend(effects::unsafe_stop(&harm, &topics));
         effects::supervisor::add_findings(&troubles, &mut findings);
-        let denied = violations::name_denied(&finished.judgement, &mut findings);
+        let mut denied = violations::name_denied(&finished.judgement, &mut findings);
+        denied.extend(outside::name_gate(scenario, &finished.judgement, &harm, &mut findings));
         applications::add_findings(&review, &mut findings);
         findings.sort_by_key(|finding| Reverse(finding.status));
 
@@ -164,6 +174,7 @@ impl RunResult {
             code: Code::of(scenario),
             mirrors: consumption.mirrors,
             review,
+            harm,
             moves,
             survival,
             troubles,
@@ -178,6 +189,8 @@ impl RunResult {
         }
 
         let failed = finished.outcome.violation.as_ref();
+        result.misses_outside =
+            failed.and_then(|violation| failure::figure(&violation.law, scenario)) == Some(Figure::WriteOutageOutside);
         result.unexpected = failed.and_then(|violation| failure::symptom(&violation.law, scenario, &result));
         if let Some(symptom) = result.unexpected {
             causes::lead_with(&mut result, symptom);
@@ -206,6 +219,7 @@ impl RunResult {
             mirrors: Vec::new(),
             code: None,
             failover: None,
+            harm: Harm::default(),
             moves: Vec::new(),
             survival: Survival::default(),
             troubles: Vec::new(),
@@ -217,6 +231,7 @@ impl RunResult {
             first_fix: None,
             denied: Vec::new(),
             unexpected: None,
+            misses_outside: false,
             measured,
             gates,
             allowed_bugs: Vec::new(),
@@ -256,6 +271,7 @@ impl RunResult {
     /// Returns the figures that campaigns store and compare.
     pub fn scorecard(&self) -> Scorecard {
         let mut card = self.verdict.figures.clone();
+        card.more.marks.set_outage_outside(self.harm.outside.map(|outside| outside.length));
         card.metrics.causes = self.causes.iter().map(NamedCause::from).collect();
         card
     }
@@ -355,6 +371,11 @@ pub fn failed_symptom(result: &RunResult) -> Option<Symptom> {
         Kind::Limit => failure::symptom_of_gate(result.missed_gates().first()?.0, result),
         _ => None,
     }
+}
+
+/// Returns the record of the harm that the run did.
+pub fn harm(result: &RunResult) -> &Harm {
+    &result.harm
 }
 
 /// Returns the outages that had not ended when the run did.

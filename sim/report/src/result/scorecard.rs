@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::answer::{Metrics, Status};
-use super::marks::{Mark, Marks, open_outages};
+use super::marks::{Mark, Marks, open_outages, outage_outside};
 use super::stated;
 
 /// The metrics that [`Metrics`] has no fields for. Results of earlier builds lack them.
@@ -33,6 +33,8 @@ struct Stored {
     marks: Marks,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     open_outages: Vec<Side>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    write_outage_outside_ns: Option<Span>,
 }
 
 #[derive(PartialEq, Eq, Serialize, Deserialize)]
@@ -52,12 +54,14 @@ impl From<MoreMetrics> for Stored {
         if open.reads {
             open_outages.push(Side::Reads);
         }
-        Self { read_outage_ns, reads_measured, marks, open_outages }
+        Self { read_outage_ns, reads_measured, write_outage_outside_ns: outage_outside(&marks), marks, open_outages }
     }
 }
 
 impl From<Stored> for MoreMetrics {
-    fn from(Stored { read_outage_ns, reads_measured, marks, open_outages }: Stored) -> Self {
+    fn from(stored: Stored) -> Self {
+        let Stored { read_outage_ns, reads_measured, mut marks, open_outages, write_outage_outside_ns } = stored;
+        marks.set_outage_outside(write_outage_outside_ns);
         let [writes, reads] = [Side::Writes, Side::Reads].map(|side| open_outages.contains(&side));
         Self { read_outage_ns, reads_measured, marks: marks.with_open(OpenOutages { writes, reads }) }
     }

@@ -13,7 +13,7 @@ use super::scorecard::Scorecard;
 use crate::result::{Kind, RunResult};
 use crate::text::numbers::percent;
 
-const NOT_MEASURED: &str = "not measured";
+pub(super) const NOT_MEASURED: &str = "not measured";
 
 /// A limit with its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,7 +3,7 @@
 use faultline_analysis::impact::{Cause, STALL, Symptom};
 use faultline_analysis::timeline::grouped;
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
-use faultline_report::result::{Kind, RunResult, open_outages, stated, survival, troubles};
+use faultline_report::result::{Kind, RunResult, harm, open_outages, stated, survival, troubles};
 use faultline_report::text::numbers;
 use faultline_types::time::Span;
 use serde::Serialize;
@@ -24,6 +24,9 @@ pub(super) enum Figure {
     SkippedRecords,
     NotRecovered,
     WriteOutageNs,
+    /// A part of the write outage. It is not in [`Self::ALL`], and matters only under a limit.
+    #[serde(rename = "write_outage_outside_ns")]
+    OutsideOutageNs,
     ReadOutageNs,
     LsoStallNs,
     FailedSends,
@@ -128,6 +131,7 @@ impl Figure {
             Self::SkippedRecords => impact.skipped_records(),
             Self::NotRecovered => result.recovery.is_none().into(),
             Self::WriteOutageNs => impact.write_outage().as_ns(),
+            Self::OutsideOutageNs => harm(result).outside.map_or(0, |outside| outside.length.as_ns()),
             Self::ReadOutageNs => impact.read_outage().as_ns(),
             Self::LsoStallNs => impact.transactions.longest_lso_stall().as_ns(),
             Self::FailedSends => impact.failed_sends(),
@@ -149,6 +153,7 @@ impl Figure {
     fn is_open(self, result: &RunResult) -> bool {
         match self {
             Self::WriteOutageNs | Self::UnavailablePpm | Self::FailedSends => open_outages(result).writes,
+            Self::OutsideOutageNs => harm(result).outside.is_some_and(|outside| outside.is_open),
             Self::ReadOutageNs => open_outages(result).reads,
             _ => false,
         }
@@ -172,7 +177,7 @@ impl Figure {
     /// Returns the highest value that needs no fix.
     pub(super) const fn tolerated(self) -> u64 {
         match self {
-            Self::WriteOutageNs | Self::LsoStallNs => MAX_PASSING_OUTAGE.as_ns(),
+            Self::WriteOutageNs | Self::OutsideOutageNs | Self::LsoStallNs => MAX_PASSING_OUTAGE.as_ns(),
             Self::ReadOutageNs => MAX_PASSING_READ_OUTAGE.as_ns(),
             Self::LatencyP99Ns => STALL.as_ns(),
             _ => 0,
@@ -182,7 +187,11 @@ impl Figure {
     /// Returns the smallest difference that matters in a duration; `None` for a count.
     const fn resolution(self) -> Option<Span> {
         match self {
-            Self::WriteOutageNs | Self::ReadOutageNs | Self::LsoStallNs | Self::LatencyP99Ns => Some(STALL),
+            Self::WriteOutageNs
+            | Self::OutsideOutageNs
+            | Self::ReadOutageNs
+            | Self::LsoStallNs
+            | Self::LatencyP99Ns => Some(STALL),
             Self::SplitBrainNs | Self::LatencyP50Ns => Some(Span::from_ms(1)),
             _ => None,
         }
@@ -233,6 +242,7 @@ impl Shift {
             Figure::LostCopies => "lost copies",
             Figure::SkippedRecords => "skipped records",
             Figure::WriteOutageNs => "write outage",
+            Figure::OutsideOutageNs => "write outage outside the failed site",
             Figure::ReadOutageNs => "read outage",
             Figure::LsoStallNs => "LSO stall",
             Figure::FailedSends => "failed sends",

@@ -56,7 +56,9 @@ impl Goal {
     /// Returns the time within which a failover must complete, for the sake of a figure.
     pub(super) fn max_outage(&self, figure: Figure) -> Span {
         match (figure, self.stated(figure)) {
-            (Figure::WriteOutageNs | Figure::ReadOutageNs, Some(limit)) => Span::from_ns(limit).min(MAX_PASSING_OUTAGE),
+            (Figure::WriteOutageNs | Figure::OutsideOutageNs | Figure::ReadOutageNs, Some(limit)) => {
+                Span::from_ns(limit).min(MAX_PASSING_OUTAGE)
+            }
             _ => MAX_PASSING_OUTAGE,
         }
     }
@@ -134,6 +136,7 @@ fn limit_of(expected: &FigureBound) -> Option<(Figure, u64)> {
         }
         _ if expected.bound.max == u64::MAX => return None,
         expect::Figure::WriteOutage => Figure::WriteOutageNs,
+        expect::Figure::WriteOutageOutside => Figure::OutsideOutageNs,
         expect::Figure::ReadOutage => Figure::ReadOutageNs,
         expect::Figure::LostRecords => Figure::LostRecords,
         expect::Figure::LostCopies => Figure::LostCopies,

@@ -183,7 +183,7 @@ impl Search<'_> {
 
     /// Returns the trial in which the operator stops a leader, if that helps.
     fn by_operator(&mut self, figure: Figure) -> Option<Trial> {
-        if !matches!(figure, Figure::WriteOutageNs | Figure::UnavailablePpm) {
+        if !matches!(figure, Figure::WriteOutageNs | Figure::OutsideOutageNs | Figure::UnavailablePpm) {
             return None;
         }
         let trial = self.trial(vec![action::stop_leader(self.plan, self.result)?]);

@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use faultline_analysis::impact::CauseId;
+use faultline_analysis::impact::harm::{Condition, Extent, PartitionOutage};
 use faultline_analysis::timeline::{about, many, size};
 use faultline_report::result::answer::Status;
 use faultline_report::result::failure::stall_cause;
 use faultline_report::result::gates::Gates;
-use faultline_report::result::{RunResult, troubles};
+use faultline_report::result::{RunResult, harm, troubles};
 use faultline_report::steady::extend_warm_up;
 use faultline_run::run::Run;
 use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::fault::{Fault, HostSelector};
 use faultline_scenario::schedule::{FOREVER, Planned, Schedule};
 use faultline_scenario::start::logs::Estimate::{Even, High, Low};
@@ -105,7 +106,10 @@ impl Timing {
             Self { runs: seeds.len(), partitions, copy_rate: start::copy_rate(scenario), ..Self::default() };
         // The other gates count records, of which a sample has other numbers than the cluster.
         let mut limits = Gates { max_read_outage: gates.max_read_outage, ..Gates::default() };
-        limits.limits.max_outage = gates.limits.max_outage;
+        // A maintenance cuts no client off, so both limits apply to the same stalls. A sample has no expectations.
+        let outside = FigureBound::all(scenario).into_iter().find(FigureBound::is_outside_gate);
+        let outside = outside.filter(|_| !has_steps).map(|gate| Span::from_ns(gate.bound.max));
+        limits.limits.max_outage = gates.limits.max_outage.into_iter().chain(outside).min();
 
         let mut stalls = Vec::new();
         for seed in seeds {
@@ -220,27 +224,32 @@ impl Timing {
 fn supervised_harm(simulated: &Scenario, result: &RunResult, has_steps: bool) -> Option<String> {
     let kafka = &simulated.cluster.kafka;
     let trouble = troubles(result).first().map(|trouble| trouble.cause.text.clone());
-    let is_hasty = |id| timers(kafka, id).is_some_and(|timers| timers.platform == Platform::StatefulSet);
-    if !has_steps || !kafka.brokers.iter().any(|broker| is_hasty(broker.id)) {
-        return trouble;
-    }
+    let is_stateful_set = |id| timers(kafka, id).is_some_and(|timers| timers.platform == Platform::StatefulSet);
+    let is_hasty = has_steps && kafka.brokers.iter().any(|broker| is_stateful_set(broker.id));
 
-    let has = |id| result.impact.causes.iter().any(|cause| cause.id == id);
-    let outage = match result.impact.replication.iter().find(|it| it.under_min_isr > 0) {
-        Some(it) => format!(
-            "the restarts left {} below min ISR for up to {}",
-            many(it.under_min_isr, "partition"),
-            about(it.under_min_isr_max)
-        ),
-        None if has(CauseId::NoReplica) || has(CauseId::NoIsrCandidate) => {
-            "the restarts took partitions offline".to_owned()
-        }
-        None => return trouble,
+    let extent = |condition| {
+        let counts = |outage: &&PartitionOutage| {
+            // The simulation places Kafka's own topics itself, so their replicas need not be the cluster's.
+            let is_known = !outage.partition.topic.is_internal() || is_hasty && condition == Condition::Offline;
+            // A StatefulSet also kills brokers, which is no planned stop but still the roll's doing.
+            outage.condition == condition && is_known && (outage.by_planned_stop || is_hasty)
+        };
+        Extent::of(harm(result).outages.iter().filter(counts))
     };
-    Some(format!(
-        "{outage}. {}",
-        trouble.as_deref().unwrap_or("A StatefulSet waits for readiness, and not for the ISRs")
-    ))
+    let (extent, state) = match (extent(Condition::Offline), extent(Condition::BelowMinIsr)) {
+        (offline, _) if offline.partitions > 0 => (offline, "offline"),
+        (_, below) if below.partitions > 0 => (below, "below min ISR"),
+        _ => return trouble,
+    };
+
+    let stops = if has_steps { "restarts" } else { "stops" };
+    let partitions = many(extent.partitions, "partition");
+    let outage = format!("the {stops} left {partitions} {state} for up to {}", about(extent.longest));
+    Some(match trouble {
+        Some(trouble) => format!("{outage}. {trouble}"),
+        None if is_hasty => format!("{outage}. A StatefulSet waits for readiness, and not for the ISRs"),
+        None => outage,
+    })
 }
 
 /// Returns the cluster's sample with the schedule's stops.

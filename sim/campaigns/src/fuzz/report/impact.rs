@@ -11,7 +11,7 @@ use faultline_report::result::answer::{Metrics, Status};
 use faultline_report::result::failure::is_limit;
 use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates};
 use faultline_report::result::guest_metrics::{Field, GuestMetrics};
-use faultline_report::result::marks::{Mark, Marks};
+use faultline_report::result::marks::{Mark, Marks, outage_outside};
 use faultline_report::result::scorecard::{MoreMetrics, harm};
 use faultline_report::text::details::rows;
 use faultline_report::text::numbers::percent;
@@ -49,8 +49,9 @@ const RECOVERY: &str = "recovery_ns";
 const LABEL: usize = 18;
 
 #[rustfmt::skip]
-const METRICS: [Metric; 14] = [
+const METRICS: [Metric; 15] = [
     Metric { field: "write_outage_ns", label: "write outage", of: |run, _| Some(run.write_outage_ns.as_ns()), show: time, always: true },
+    Metric { field: "write_outage_outside_ns", label: "outage outside", of: |_, more| outage_outside(&more.marks).map(Span::as_ns), show: time, always: true },
     Metric { field: "read_outage_ns", label: "read outage", of: |_, more| more.read_outage().map(Span::as_ns), show: time, always: true },
     Metric { field: "lost_records", label: "lost records", of: |run, _| Some(run.lost_records), show: grouped, always: true },
     Metric { field: "failed_sends", label: "failed sends", of: |run, _| Some(run.failed_sends), show: grouped, always: true },
@@ -212,7 +213,7 @@ impl<'a> Impacts<'a> {
                 && result.metrics.as_deref().is_some_and(|run| run.has_cluster() && has_no_damage(run))
         };
         self.one == SCHEDULE
-            && self.gates.is_any()
+            && (self.gates.is_any() || self.covered.has_outside_gate)
             && self.unread.is_empty()
             && self.results.values().all(|result| result.allowed.is_some() || is_harmless(result))
     }
@@ -227,9 +228,17 @@ impl<'a> Impacts<'a> {
             ),
         };
 
-        let others = self.measured().filter(|(seed, _)| self.results[seed].allowed.is_none());
-        if let Some(longest) = others.map(|(_, run)| run.write_outage_ns).max().filter(|span| *span > Span::ZERO) {
-            let _ = write!(text, " Writes stalled for up to {}.", about(longest));
+        let others = || self.results.values().filter(|result| result.allowed.is_none());
+        let longest = others().filter_map(|result| Some(result.metrics.as_ref()?.write_outage_ns)).max();
+        if let Some(longest) = longest.filter(|span| *span > Span::ZERO).map(about) {
+            // A result of an earlier build does not say which producers were cut off.
+            let outside: Option<Vec<Span>> = others().map(|result| outage_outside(&result.more.marks)).collect();
+            let _ = match outside.into_iter().flatten().max().map(about).filter(|outside| *outside != longest) {
+                Some(outside) => {
+                    write!(text, " Writes stalled for up to {longest}, and {outside} outside the failed site.")
+                }
+                None => write!(text, " Writes stalled for up to {longest}."),
+            };
         }
         text
     }
@@ -429,6 +438,7 @@ fn excess(gate: &str, result: &ScoredCase) -> Option<u64> {
     let metrics = result.metrics.as_deref()?;
     match gate {
         "--max-outage" => Some(metrics.outage().as_ns()),
+        "checks.max-outage-outside" => outage_outside(&result.more.marks).map(Span::as_ns),
         "--max-read-outage" => result.more.read_outage().map(Span::as_ns),
         "--max-duplicates" => Some(metrics.duplicates),
         "--min-availability" => metrics.availability_ppm.map(|share| u64::MAX - share),

@@ -59,8 +59,13 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
     if args.out.is_some() && !chosen.scenario.others.is_empty() {
         return Err(Failure::Input("--out writes one cluster; pass the files of that cluster alone".to_owned()));
     }
+    // The audit's --max-outage has always left out the producers of an isolated site.
+    let max_outage = match invocation.max_outage_outside {
+        Some(outside) if invocation.typed.has("max_outage") => outside.min(args.max_outage),
+        outside => outside.unwrap_or(args.max_outage),
+    };
     let request = Request {
-        goal: Goal { survive: args.survive.clone(), max_outage: args.max_outage, max_lost: args.max_lost },
+        goal: Goal { survive: args.survive.clone(), max_outage, max_lost: args.max_lost },
         seeds: args.seeds,
         is_goal_only: options.goal_only && (options.migration || args.show.is_none()),
         covers_hosts: invocation.typed.values("survive").iter().any(|kind| kind == HOST_LOST),

@@ -78,7 +78,8 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
     let time = args.time.as_deref().map(|text| time_limit("--for", text)).transpose()?;
     gate::check(gates, &swarm.base)?;
     // The metrics of guests are collected in any case.
-    let runner = Measured { inner: Forks, enabled: gates.is_any() || !swarm.base.guests.is_empty() };
+    let has_gate = gates.is_any() || invocation.max_outage_outside.is_some();
+    let runner = Measured { inner: Forks, enabled: has_gate || !swarm.base.guests.is_empty() };
     let job = kubernetes::plan_job(&args.kubernetes, spec, &swarm.base, runner.enabled, gates, time)?;
     let runner = Gated { inner: runner, gates: *gates };
     if let Some(job) = &job

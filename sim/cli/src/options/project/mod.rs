@@ -19,7 +19,7 @@ use faultline_report::text::command::{command, quoted};
 use faultline_scenario::yaml::{self, Fields, Item, scalar};
 
 use super::cluster::{EXCLUDE, expand_exclusion};
-use super::gate::{ALLOW, DENY};
+use super::gate::{ALLOW, DENY, MAX_OUTAGE_OUTSIDE};
 use super::invocation::Invocation;
 use crate::input::render::OFFLINE;
 use crate::{Failure, input, output};
@@ -32,8 +32,15 @@ const COMMANDS: [&str; 8] = ["audit", "fuzz", "run", "survey", "explain", "repor
 /// The options that name something else to run, as any positional argument does.
 const SUBJECTS: [&str; 6] = ["scenario", "cluster", "server-properties", "mm2-properties", "bootstrap-server", "on"];
 /// Keys of the goal's limits.
-const LIMITS: [&str; 6] =
-    ["max_outage", "max_lost", "max_read_outage", "max_mirror_lag", "max_duplicates", "min_availability"];
+const LIMITS: [&str; 7] = [
+    "max_outage",
+    "max_outage_outside",
+    "max_lost",
+    "max_read_outage",
+    "max_mirror_lag",
+    "max_duplicates",
+    "min_availability",
+];
 /// The failures of an audit that concern one host. The others concern a site.
 const OF_HOSTS: [&str; 4] = [HOST_LOST, "broker-killed", "controller-killed", "rolling-restart"];
 
@@ -98,6 +105,11 @@ pub(crate) fn expand(root: &Command, typed: &mut Vec<OsString>) -> Result<Places
     let mut words = Vec::new();
     for (long, value) in project.settings(name, has("migration")) {
         let is_taken = subcommand.get_arguments().any(|option| option.get_long() == Some(&long));
+        // In an audit, both flags limit the same figure, so either replaces the other.
+        let outages = ["max-outage", MAX_OUTAGE_OUTSIDE];
+        if name == "audit" && outages.contains(&long.as_str()) && outages.into_iter().any(has) {
+            continue;
+        }
         // These add up.
         if !is_taken || has(&long) && !["set", EXCLUDE, ALLOW, DENY].contains(&long.as_str()) {
             continue;
@@ -260,11 +272,9 @@ impl Project {
                 all.push(setting("survive", self.survive.join(",")));
             }
             // The audit of a migration has only the limits of the goal.
-            all.extend(
-                self.limits
-                    .into_iter()
-                    .filter(|(name, _)| !is_migration || ["max-outage", "max-lost"].contains(&&**name)),
-            );
+            all.extend(self.limits.into_iter().filter(|(name, _)| {
+                !is_migration || ["max-outage", MAX_OUTAGE_OUTSIDE, "max-lost"].contains(&&**name)
+            }));
             return all;
         }
         if command == "fuzz" {
@@ -345,7 +355,7 @@ pub(crate) fn write(files: &[String], sites: usize, invocation: &Invocation) -> 
     let survive = if sites > 1 { "site-lost" } else { HOST_LOST };
     let _ = write!(
         text,
-        "goal:\n  survive: {survive}\n  max_lost: 0\naccept:\n  - id: {KNOWN_BUGS}\n    \
+        "goal:\n  survive: {survive}\n  max_lost: 0\n  max_outage_outside: 60s\naccept:\n  - id: {KNOWN_BUGS}\n    \
          reason: Every release has some, and a long campaign finds them.\ndeny: []  # ids from `sim findings`\n"
     );
     faultline_record::file::write_whole(path, text.as_bytes()).map_err(|error| Failure::Input(error.to_string()))?;

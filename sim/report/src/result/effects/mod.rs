@@ -28,8 +28,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_analysis::checks::checker::CheckResults;
 use faultline_analysis::impact::bounds::{blocked_times, has_mirrored, has_reads};
 use faultline_analysis::impact::consumption::Consumption;
+use faultline_analysis::impact::harm::{ClientStall, Condition, Harm, PartitionOutage};
 use faultline_analysis::impact::open::OpenOutages;
-use faultline_analysis::impact::parts::CauseTable;
 use faultline_analysis::impact::sizes::SizeReport;
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::{Impact, STALL, Stalled, Survival, by_producer};
@@ -41,7 +41,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_scenario::schedule::Planned;
-use faultline_types::id::{ClusterId, ProcessId};
+use faultline_types::id::{ClusterId, ProcessId, Topic};
 use faultline_types::observation::StepClass;
 use faultline_types::time::Span;
 
@@ -113,11 +113,18 @@ pub(crate) fn add_unfinished_copies(sizes: &SizeReport, finished: &Finished, fin
 }
 
 /// Returns the finding that the check before maintenance calls UNSAFE, if a producer met it.
-pub(crate) fn unsafe_stop(impact: &Impact, table: &CauseTable, topics: &TopicNames) -> Option<Finding> {
-    let stalls = impact.causes.iter().filter(|cause| Some(cause.explains) == UNSAFE_STOP.symptom());
-    let (cause, parts) = stalls.map(|cause| (cause, table.parts(cause))).find(|(_, parts)| parts.is_unsafe_stop)?;
-    let (partition, _) = parts.path?.partition?;
-    let name = topics.in_cluster(cause.cluster).partition(partition);
+pub(crate) fn unsafe_stop(harm: &Harm, topics: &TopicNames) -> Option<Finding> {
+    let held_up = |outage: &PartitionOutage, stall: &ClientStall| {
+        // A transactional producer needs its coordinator's partition, whichever partition it writes to.
+        let needs = stall.partition == Some(outage.partition) || outage.partition.topic == Topic::TRANSACTION_STATE;
+        // A stall that had another reason may overlap with the first or last moment of an outage.
+        let overlaps = stall.from.max(outage.from) + STALL / 2 <= stall.until.min(outage.until);
+        stall.is_write() && stall.cluster == outage.cluster && needs && overlaps
+    };
+
+    let mut planned = harm.outages.iter().filter(|it| it.by_planned_stop && it.condition != Condition::NoLeader);
+    let outage = planned.find(|outage| harm.stalls.iter().any(|stall| held_up(outage, stall)))?;
+    let name = topics.in_cluster(outage.cluster).partition(outage.partition);
     Some(Finding::new(UNSAFE_STOP, format!("a planned stop took {name} out of service")))
 }
 
@@ -129,7 +136,6 @@ pub(crate) fn of(
     survival: Survival,
     consumption: &Consumption,
     slow: Option<SlowWrites>,
-    table: &CauseTable,
 ) -> Vec<Finding> {
     let of_guests = finished.judgement.guests.as_ref().map(|results| guests::effects(results, &finished.judgement));
     let mut list = Effects { scenario, deployment: scenario.deployment(), impact, all: Vec::new() };
@@ -155,7 +161,7 @@ pub(crate) fn of(
         list.all.extend(steps::leftovers(impact));
     }
 
-    let of_readers = readers::effects(scenario, finished, impact, consumption, table);
+    let of_readers = readers::effects(scenario, finished, impact, consumption);
     list.all.extend(of_readers.before_writes);
 
     // On a slow link, writes trickle through without a long stall. Their latency is then a worse effect than the

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::checks::mirrors::MirrorVerdict;
 use faultline_analysis::impact::consumption::{Activity, Consumption, MirrorProgress, outage_of};
-use faultline_analysis::impact::parts::CauseTable;
-use faultline_analysis::impact::{Cause, CauseId, Impact, LsoStall, ReadStall, Reader, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, Impact, LsoStall, ReadStall, Reader};
 use faultline_analysis::timeline::mirrors::LATE;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_run::run::Finished;
@@ -31,19 +30,13 @@ pub(super) struct Ranked {
     pub(super) after_writes: Vec<Finding>,
 }
 
-pub(super) fn effects(
-    scenario: &Scenario,
-    finished: &Finished,
-    impact: &Impact,
-    consumption: &Consumption,
-    table: &CauseTable,
-) -> Ranked {
+pub(super) fn effects(scenario: &Scenario, finished: &Finished, impact: &Impact, consumption: &Consumption) -> Ranked {
     let is_complete = !finished.judgement.ended_early;
     let mut list =
         Effects { scenario, deployment: scenario.deployment(), impact, consumption, is_complete, all: Vec::new() };
     list.reads();
     list.unread();
-    list.left_behind(table);
+    list.left_behind();
     list.commits();
     for ((mirror, verdict), progress) in scenario.mirrors.iter().zip(&finished.mirrors).zip(&consumption.mirrors) {
         if progress.has_started || !mirror.stands_by {
@@ -146,15 +139,13 @@ impl Effects<'_> {
         self.add(Span::ZERO, Finding::new(Kind::UnreadRecords, text));
     }
 
-    /// Reports a reader that a saturated connection kept behind. The length of the run bounds its delay, not the
-    /// cluster.
-    fn left_behind(&mut self, table: &CauseTable) {
-        let is_saturated = |cause: &Cause| cause.explains == Symptom::ConsumerDelay && table.relief(cause).is_some();
-        let worst = self.consumption.readers.iter().max_by_key(|(_, progress)| progress.final_delay);
-        if let Some(((cluster, reader), progress)) = worst
-            && progress.final_delay > Span::ZERO
-            && self.impact.causes.iter().any(is_saturated)
-        {
+    /// Reports a reader that kept receiving records and still stayed behind. The length of the run bounds its delay, not
+    /// the cluster.
+    fn left_behind(&mut self) {
+        // A reader that is blocked, or only far away, is no further behind than the gap between two deliveries.
+        let readers = self.consumption.readers.iter();
+        let behind = readers.filter(|(_, progress)| progress.final_delay > progress.longest_pause * 2);
+        if let Some(((cluster, reader), progress)) = behind.max_by_key(|(_, progress)| progress.final_delay) {
             let (reader, delay) = (self.name(*cluster, reader), about(progress.final_delay));
             let text =
                 format!("{reader} did not catch up under load, and was {delay} behind when the producers stopped");

@@ -81,7 +81,7 @@ fn contributes_to(figure: Figure, cause: &Cause, result: &RunResult) -> bool {
     match (Figure::measuring(cause.explains), figure) {
         // Liveness fails through the stalls that do not end.
         (Some(Figure::WriteOutageNs | Figure::ReadOutageNs), Figure::NotRecovered) => true,
-        (Some(Figure::WriteOutageNs), Figure::UnavailablePpm) => true,
+        (Some(Figure::WriteOutageNs), Figure::UnavailablePpm | Figure::OutsideOutageNs) => true,
         (Some(Figure::LostRecords), Figure::LostEverywhere | Figure::LostCopies) => true,
         // No timeout outlasts a stall without an end, and no reader gets past it.
         (Some(Figure::WriteOutageNs), Figure::FailedSends | Figure::ReadOutageNs) => open_outages(result).writes,

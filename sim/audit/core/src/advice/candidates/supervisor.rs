@@ -35,9 +35,11 @@ pub(super) fn of(figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec
             Figure::CutShutdowns => trouble.is_cut_short(),
             Figure::CrashLoops | Figure::NotRecovered => !trouble.is_cut_short(),
             // A shutdown that was cut short prolongs an outage by the log recovery that follows.
-            Figure::WriteOutageNs | Figure::ReadOutageNs | Figure::UnavailablePpm | Figure::FailedSends => {
-                trouble.is_endless || trouble.is_cut_short()
-            }
+            Figure::WriteOutageNs
+            | Figure::OutsideOutageNs
+            | Figure::ReadOutageNs
+            | Figure::UnavailablePpm
+            | Figure::FailedSends => trouble.is_endless || trouble.is_cut_short(),
             _ => false,
         };
         if is_relevant && let Some(node) = Node::new(&scenario.seen_from(trouble.cause.cluster), trouble.node) {
