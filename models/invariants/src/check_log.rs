@@ -526,6 +526,8 @@ pub(super) struct CheckLog {
     is_leaderless: bool,
     /// Whether the subject of the current checks depends on a broker id that two processes have used.
     has_duplicate_broker: bool,
+    /// The reason to report for [`Permit::PermanentlyDegraded`].
+    degradation: &'static str,
 }
 
 impl CheckLog {
@@ -543,6 +545,7 @@ impl CheckLog {
             forgotten: None,
             is_leaderless: false,
             has_duplicate_broker: false,
+            degradation: Permit::PermanentlyDegraded.reason(),
         }
     }
 
@@ -622,6 +625,11 @@ impl CheckLog {
         self.has_duplicate_broker = has_duplicate_broker;
     }
 
+    /// Sets the reason to report for [`Permit::PermanentlyDegraded`].
+    pub(super) fn set_degradation(&mut self, reason: &'static str) {
+        self.degradation = reason;
+    }
+
     /// Returns whether the invariant needs observations that are unavailable.
     pub(super) fn is_unobservable(&self, invariant: Invariant) -> bool {
         self.tallies[invariant as usize].unobservable.is_some()
@@ -648,12 +656,13 @@ impl CheckLog {
     }
 
     pub(super) fn reports(&self) -> Vec<InvariantReport> {
-        Invariant::ALL.iter().zip(&self.tallies).map(|(invariant, tally)| tally.report(*invariant)).collect()
+        let tallies = Invariant::ALL.iter().zip(&self.tallies);
+        tallies.map(|(invariant, tally)| tally.report(*invariant, self.degradation)).collect()
     }
 }
 
 impl Tally {
-    fn report(&self, invariant: Invariant) -> InvariantReport {
+    fn report(&self, invariant: Invariant, degradation: &'static str) -> InvariantReport {
         let outcome = match (&self.violation, self.unobservable.or(self.unchecked_reason)) {
             (Some(violation), _) => Outcome::Broken(violation.clone()),
             (None, Some(why)) => Outcome::NotJudged(why),
@@ -661,6 +670,7 @@ impl Tally {
             (None, None) => Outcome::Held,
         };
         let notes = Permit::ALL.iter().zip(self.allowed).filter(|(_, count)| *count > 0);
+        let reason = |permit: Permit| if permit == Permit::PermanentlyDegraded { degradation } else { permit.reason() };
         InvariantReport {
             law: invariant,
             name: invariant.label(),
@@ -668,7 +678,7 @@ impl Tally {
             judged: self.checks,
             permitted: self.allowed.iter().sum(),
             notes: notes
-                .map(|(permit, count)| format!("{count} permitted: {}", permit.reason()))
+                .map(|(permit, count)| format!("{count} permitted: {}", reason(*permit)))
                 .chain(self.measurement.clone())
                 .collect(),
             outcome,

@@ -57,7 +57,7 @@ mod zookeeper;
 
 pub use check_log::{Invariant, InvariantReport, Outcome, Permit, Unmet, Violation};
 pub use checker::InvariantChecker;
-pub use checker::liveness::{limit_sends, unwaived};
+pub use checker::liveness::{limit_sends, may_give_up_by, unmet_subjects, unwaived};
 pub use checker::permanent::{impair, restrict_bootstrap};
 pub use checker::{exclude_mirrored, set_preset, tolerate_forgotten_expansions};
 pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind, TransactionsInfo};
@@ -66,6 +66,7 @@ pub use family::Family;
 pub use format::moment;
 pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo, tolerate_errors, waive_catch_up};
 pub use not_checked::NOT_CHECKED;
+pub use recovery::conditions::{Subject, UnmetSubject};
 pub use recovery::survivors::{Assessment, Damage, Impairment, Survivors};
 pub use service::ServiceLevels;
 pub use views::controller_count::{ControllerCount, ControllerTime};

@@ -1,10 +1,10 @@
 //! Answers an inspector's questions from the models, the engine and the fault injector.
 
+use faultline_analysis::checks::internal_facts::InternalFacts;
 use faultline_cluster::node::Node;
 use faultline_cluster::waits as models;
 use faultline_engine::kernel::{Simulation, bulk, waits as engine};
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
-use faultline_types::kafka::log_size::CopyProgress;
 use faultline_types::time::Span;
 use faultline_types::waits::{Bottleneck, Connection, Coordinator, Delay, Dropped, Facts, Read, Replica, Request};
 
@@ -14,7 +14,7 @@ use crate::inject::Injector;
 pub(crate) struct RunFacts<'a> {
     pub(crate) sim: &'a Simulation<Node>,
     pub(crate) injector: &'a Injector,
-    pub(crate) copies: &'a Vec<CopyProgress>,
+    pub(crate) internal: InternalFacts,
 }
 
 impl Facts for RunFacts<'_> {
@@ -73,7 +73,7 @@ impl Facts for RunFacts<'_> {
     }
 
     fn copies(&self) -> &dyn std::any::Any {
-        self.copies
+        &self.internal
     }
 
     fn disk(&self, process: ProcessId) -> Option<Delay> {

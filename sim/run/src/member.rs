@@ -92,6 +92,12 @@ impl Members {
         self.figures = None;
     }
 
+    /// Iterates over the checker of each cluster, unless they are disabled.
+    pub(crate) fn checkers(&self) -> impl Iterator<Item = &RunChecker> {
+        let checked = if self.checks_enabled { self.all() } else { &[] };
+        checked.iter().map(|member| &member.run_checker)
+    }
+
     /// Passes an observation to the clusters and mirrors that it concerns.
     pub(crate) fn observe(&mut self, seen: &Observed) {
         let are_checked = self.checks_enabled;

@@ -407,9 +407,9 @@ impl InvariantChecker {
     }
 
     /// Reports an election of any kind as a violation if the recovery deadline has passed. `who` describes the winner.
-    fn on_election(&mut self, subject: Subject<'_>, who: impl FnOnce() -> String, at: Instant, process: ProcessId) {
+    fn on_election(&mut self, subject: Subject, who: impl FnOnce() -> String, at: Instant, process: ProcessId) {
         if self.deadline().is_some_and(|deadline| at > deadline) {
-            let permit = Waivers::new(self, at).of(subject);
+            let permit = Waivers::new(self, at).of(&subject);
             stability::on_election(&who(), permit, self.seen.views(at, process), &mut self.check_log);
         }
     }
@@ -422,7 +422,7 @@ impl InvariantChecker {
         self.operations.no_stray.on_registration(broker, at);
         let calm = self.deadline.fault_free_since(&self.seen.roster.config, at);
         if let Some(calm) = calm.filter(|_| views.store.broker_epoch(broker).is_none()) {
-            let permit = Waivers::new(self, at).of(Subject::Server(views.roster.brokers[broker].1));
+            let permit = Waivers::new(self, at).of(&Subject::Server(views.roster.brokers[broker].1));
             stability::on_unregistered(broker, calm, permit, views, &mut self.check_log);
         }
         if views.store.broker_epoch(broker).is_some() {

@@ -11,7 +11,7 @@ use crate::config::ProcessKind;
 use crate::format;
 use crate::metadata::isr_changes;
 use crate::operations::config_converges;
-use crate::recovery::conditions::{Condition, Conditions, Subject};
+use crate::recovery::conditions::{Condition, Conditions, Subject, UnmetSubject};
 use crate::recovery::one_acting_leader;
 
 /// Makes L-PRODUCE unmet while a partition leaves a send unanswered for longer than `limit`, however rare sends are.
@@ -24,6 +24,25 @@ pub fn unwaived(checker: &InvariantChecker, now: Instant) -> Vec<Unmet> {
     let mut waits = checker.waits(now, true);
     waits.retain(|(_, condition)| condition.as_ref().is_some_and(|it| it.permit.is_none()));
     checker.required(waits)
+}
+
+/// Returns the subjects of the conditions that would be violated or waived if the run ended now, one per invariant.
+pub fn unmet_subjects(checker: &InvariantChecker, now: Instant) -> Vec<UnmetSubject> {
+    let mut unmet = Vec::new();
+    for (invariant, condition) in checker.waits(now, true) {
+        if let Some(Condition { subject, since, permit, .. }) = condition
+            && checker.is_required(invariant)
+        {
+            let subject = subject.named(|partition| checker.seen.roster.name(partition));
+            unmet.push(UnmetSubject { invariant, subject, since, permit });
+        }
+    }
+    unmet
+}
+
+/// Returns whether the recovery phase may end by `time` although conditions are unmet, because they have waivers.
+pub fn may_give_up_by(checker: &InvariantChecker, time: Instant) -> bool {
+    checker.deadline.is_failover_overdue(&checker.seen.roster.config, time)
 }
 
 impl InvariantChecker {
@@ -92,10 +111,14 @@ impl InvariantChecker {
             && !self.waits(now, true).iter().any(is_awaited)
     }
 
-    /// Keeps the conditions of the invariants that can be observed and are not known violations.
+    /// Returns whether an invariant can be observed and is not a known violation.
+    fn is_required(&self, invariant: Invariant) -> bool {
+        !self.seen.roster.config.known_breaches.contains(&invariant) && !self.check_log.is_unobservable(invariant)
+    }
+
+    /// Keeps the conditions of the required invariants.
     fn required(&self, waits: Vec<Wait>) -> Vec<Unmet> {
-        let known = &self.seen.roster.config.known_breaches;
-        let waits = waits.into_iter().filter(|(it, _)| !known.contains(it) && !self.check_log.is_unobservable(*it));
+        let waits = waits.into_iter().filter(|(invariant, _)| self.is_required(*invariant));
         waits.filter_map(|(law, condition)| condition.map(|it| Unmet { law, what: it.what, since: it.since })).collect()
     }
 
@@ -122,7 +145,7 @@ impl InvariantChecker {
             check_log.not_checked(Invariant::Produce, "no producer survived the permanent faults");
         }
         for (invariant, condition) in waits {
-            let Some(Condition { since, what, permit }) = condition else { continue };
+            let Some(Condition { since, what, permit, .. }) = condition else { continue };
             check_log.waited(invariant, now - since.max(quiet));
             let is_new =
                 self.was_cut_short && permit.is_none() && !self.seen.roster.config.known_breaches.contains(&invariant);
@@ -147,7 +170,7 @@ impl InvariantChecker {
         let config = &views.roster.config;
         let quiet = self.deadline.quiet();
         let waivers = with_waivers.then(|| Waivers::new(self, now));
-        let waiver_of = |subject: Subject<'_>| waivers.as_ref()?.of(subject);
+        let waiver_of = |subject: &Subject| waivers.as_ref()?.of(subject);
         let mut waits = Vec::new();
         let mut check = |invariant, report: &dyn Fn(&mut Conditions<'_>)| {
             let mut conditions = Conditions::new(&waiver_of);

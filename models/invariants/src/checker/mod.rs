@@ -327,6 +327,7 @@ impl InvariantChecker {
         self.converges.finish(&mut check_log);
         self.operations.no_stray.finish(views, &mut check_log);
         self.finish_liveness(now, is_early, &mut check_log);
+        check_log.set_degradation(self.degradation());
         check_log.reports()
     }
 }

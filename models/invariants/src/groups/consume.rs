@@ -95,7 +95,7 @@ impl Consume {
     /// Reports the partitions in which a group has not caught up.
     pub(super) fn unmet(&self, subscriptions: &Subscriptions, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for Shortfall { group, partition, since, read_to, goal } in self.shortfalls(subscriptions, views) {
-            unmet.add(since, Subject::Reads(group, partition), || {
+            unmet.add(since, Subject::Reads(group.clone(), partition), || {
                 let name = views.roster.name(partition);
                 format!("group {group} has read {name} up to offset {read_to} and has not reached {goal}")
             });

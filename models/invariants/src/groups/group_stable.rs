@@ -140,7 +140,7 @@ impl GroupStable {
     pub(super) fn unmet(&self, subscriptions: &Subscriptions, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for group_info in &views.roster.config.groups {
             if let Some((since, what)) = self.wait(group_info, subscriptions, views) {
-                unmet.add(since, Subject::Group(&group_info.group), || what);
+                unmet.add(since, Subject::Group(group_info.group.clone()), || what);
             }
         }
     }

@@ -88,7 +88,7 @@ pub(crate) fn unmet(quiet: Option<Instant>, no_stray: &NoStray, views: Views<'_>
                 continue;
             }
             // A deposed leader drops its change only when it learns of a successor, which a lost partition never gets.
-            unmet.add(since, Subject::Log(partition, process), || {
+            unmet.add(since, Subject::IsrChange(partition, process), || {
                 let name = views.roster.name(partition);
                 let state = views.partition_state(partition);
                 format!("broker {id} is waiting for the controller's response to an ISR change for {name}: {state}")

@@ -35,7 +35,7 @@ impl Migration {
                 _ => {}
             }
         }
-        unmet.add(since, Subject::Quorum, || {
+        unmet.add(since, Subject::MetadataCopy, || {
             format!(
                 "every broker has the migration flag, but the metadata has not been copied: {}",
                 quorum.driver(views)
@@ -49,7 +49,7 @@ impl Migration {
         let is_stored = self.znodes.progress.is_some_and(|it| it.is_copied());
         let since = quorum.dual_write.behind_since().filter(|since| views.at - *since > WRITE_LIMIT || !is_stored);
         since.into_iter().for_each(|since| {
-            unmet.add(since, Subject::Quorum, || {
+            unmet.add(since, Subject::DualWrite, || {
                 format!("dual write to ZooKeeper has stopped or fallen behind: {}", quorum.driver(views))
             });
         });

@@ -107,9 +107,9 @@ impl FullyReplicated {
             for (broker, offset) in self.missing(partition, views) {
                 let known = self.lagging.get(&partition).and_then(|backlog| backlog.acknowledged_from(offset));
                 let since = known.or_else(|| Backlog::scan(&records[partition], offset).acknowledged_from(offset));
-                unmet.add(since.unwrap_or(views.at), Subject::Replication(partition), || {
+                let (id, process) = views.roster.brokers[broker];
+                unmet.add(since.unwrap_or(views.at), Subject::Follower(partition, process), || {
                     let name = views.roster.name(partition);
-                    let id = views.roster.brokers[broker].0;
                     let state = views.partition_state(partition);
                     format!("broker {id} lacks the records of {name} from offset {offset}: {state}")
                 });

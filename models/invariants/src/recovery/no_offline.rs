@@ -35,9 +35,11 @@ impl NoOffline {
     /// Reports the offline partitions.
     pub(crate) fn unmet(&self, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for partition in (0..self.since.len()).filter(|partition| is_offline(*partition, views)) {
-            // A failed disk waives a partition's leader, but not the controller's choice of that disk.
-            let subject =
-                if is_led_from_failed_dir(partition, views) { Subject::Quorum } else { Subject::Leader(partition) };
+            let subject = if is_led_from_failed_dir(partition, views) {
+                Subject::OfflineLeader(partition)
+            } else {
+                Subject::Leader(partition)
+            };
             unmet.add(self.since[partition].unwrap_or(views.at), subject, || {
                 format!("{} has no active leader: {}", views.roster.name(partition), views.partition_state(partition))
             });

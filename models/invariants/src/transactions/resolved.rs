@@ -69,12 +69,12 @@ impl Resolved {
         }
         for (id, (state, since)) in self.states.iter().filter(|(_, (_, since))| is_late(*since, quiet, views)) {
             let state = if *state == TxnState::Ongoing { "is still open" } else { "is decided, but lacks markers" };
-            unmet.add(*since, Subject::Transaction(id), || {
+            unmet.add(*since, Subject::Transaction(id.clone()), || {
                 format!("the transaction of {id} {state} at its coordinator")
             });
         }
         for txn in history.open().filter(|txn| is_late(txn.began, quiet, views) && !views.roster.is_lost(txn.process)) {
-            unmet.add(txn.began, Subject::Transaction(&txn.id), || format!("{} has not ended", txn.name(views)));
+            unmet.add(txn.began, Subject::Transaction(txn.id.clone()), || format!("{} has not ended", txn.name(views)));
         }
     }
 

@@ -3,7 +3,8 @@
 use faultline_invariants::{
     CheckerConfig, Coverage, GroupInfo, Impairment, Invariant, InvariantChecker, InvariantReport, OperationsInfo,
     Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, TransactionsInfo, Unmet,
-    Violation, Visibility, exclude_mirrored, impair, limit_sends, restrict_bootstrap, unwaived,
+    UnmetSubject, Violation, Visibility, exclude_mirrored, impair, limit_sends, may_give_up_by, restrict_bootstrap,
+    unmet_subjects, unwaived,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
@@ -41,6 +42,10 @@ use super::permanent::{self, Effect, PermanentFaults};
 use super::recovery::{LASTING_RELAPSE, Recovery, Watch};
 use crate::released;
 
+/// Time before the earliest end of a failed recovery from which its conditions are diagnosed. Most runs have recovered
+/// by then, and so pay nothing.
+const DIAGNOSED_PERIOD: Span = Span::from_secs(20);
+
 /// Checks one cluster's invariants and expectations, and tracks the state that decides when the run ends.
 #[derive(Debug)]
 pub struct RunChecker {
@@ -61,6 +66,8 @@ pub struct RunChecker {
     held_since: Option<Instant>,
     /// The conditions that were unmet at the last check in the recovery phase.
     unmet: Vec<Unmet>,
+    /// Whether a condition was unmet again at the last check in the final read.
+    is_relapsed: bool,
     /// Offset after the last acknowledged record.
     acknowledged: ByPartition<u64>,
     permanent: PermanentFaults,
@@ -229,6 +236,7 @@ impl RunChecker {
         Self {
             checker,
             unmet: Vec::new(),
+            is_relapsed: false,
             exception: None,
             clock_steps: kafka_code(&scenario.cluster.kafka)
                 .filter(|code| code.replication)
@@ -433,6 +441,15 @@ impl RunChecker {
         self.limit.map_or(by_invariants, |limit| (quiet + limit).min(by_invariants))
     }
 
+    /// Returns the unmet liveness conditions, once they have lasted so long that the run may end with them.
+    pub(super) fn lasting_conditions(&self, now: Instant) -> Vec<UnmetSubject> {
+        let Some(quiet) = self.quiet.filter(|_| self.has_cluster) else { return Vec::new() };
+        let soon = now + DIAGNOSED_PERIOD;
+        let is_failing =
+            self.held_since.is_none() && (may_give_up_by(&self.checker, soon) || soon > self.deadline(quiet));
+        if is_failing || self.is_relapsed { unmet_subjects(&self.checker, now) } else { Vec::new() }
+    }
+
     /// The conditions that liveness invariants are currently waiting for.
     pub fn waits(&mut self, now: Instant) -> Vec<Unmet> {
         if self.has_cluster { self.checker.unmet(now) } else { Vec::new() }
@@ -514,7 +531,8 @@ pub fn has_relapsed(run: &mut RunChecker, now: Instant) -> bool {
     let Some(quiet) = run.quiet.filter(|_| run.has_cluster && run.unmet.is_empty()) else { return false };
     let unmet = unwaived(&run.checker, now);
     run.recovery.look_again(now, &unmet);
-    !unmet.is_empty() && now <= run.deadline(quiet)
+    run.is_relapsed = !unmet.is_empty();
+    run.is_relapsed && now <= run.deadline(quiet)
 }
 
 /// Effective `min.insync.replicas` of the workload's topics: the smallest, if brokers differ.

@@ -11,6 +11,7 @@ pub mod exception;
 pub mod expectations;
 pub(crate) mod fates;
 pub mod guests;
+pub mod internal_facts;
 pub(crate) mod ledger;
 pub mod losses;
 mod mirror_damage;

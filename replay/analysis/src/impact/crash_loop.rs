@@ -8,11 +8,7 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::{DownCause, Observation, Observed};
 
-use super::cause::Symptom;
-use super::kind::CauseKind;
-use super::parts::TypedCause;
 use super::state::State;
-use crate::checks::checker::{CheckResults, in_order};
 
 /// The reason with which a KRaft-mode broker exits after `initial.broker.registration.timeout.ms`.
 pub(super) const NOT_REGISTERED: &str = "unable to register with the controller quorum";
@@ -45,23 +41,10 @@ impl CrashLoop {
         }
     }
 
-    /// Explains a run's first violation, if it concerns liveness and the loop has lasted until the end.
-    pub(super) fn cause(&self, checks: &CheckResults, state: &State) -> Option<TypedCause> {
-        let violations = in_order(checks);
-        let (_, violation) = violations.first().filter(|(report, _)| report.law.name().starts_with("L-"))?;
-        let config = &state.scenario.cluster.kafka.quorum.as_ref()?.config;
-
+    /// Returns two combined nodes that are in such a loop now.
+    pub(super) fn nodes(&self, state: &State) -> Option<(ProcessId, ProcessId)> {
         let is_looping = |broker: &ProcessId| self.brokers.get(broker).is_some_and(|it| it.follows_election);
         let mut looping = state.deployment.combined().map(|(broker, _)| broker).filter(is_looping);
-        let (first, second) = (state.name(looping.next()?), state.name(looping.next()?));
-        let text = format!(
-            "The combined nodes {first} and {second} were in a crash loop. Each exited when it could not register \
-             within initial.broker.registration.timeout.ms={}, and its controller stopped with it. Every new \
-             controller renewed the brokers' previous sessions, which block a registration for \
-             broker.session.timeout.ms={}.",
-            config.initial_registration_timeout_ms, config.session_timeout_ms
-        );
-        let cause = TypedCause::new(CauseKind::RegistrationLoop, Symptom::Violation, violation.at, text);
-        Some(cause.with_fix("Raise initial.broker.registration.timeout.ms to several session timeouts."))
+        Some((looping.next()?, looping.next()?))
     }
 }

@@ -1,13 +1,11 @@
 //! Followers that the network holds back. Without `acks=all`, or outside the ISR, no client waits for them.
 
-use faultline_invariants::Invariant;
 use faultline_types::time::{Instant, Span};
 
 use super::cause::Symptom;
 use super::diagnosis::{Chain, Diagnosis};
 use super::parts::TypedCause;
 use super::state::State;
-use crate::checks::checker::{CheckResults, in_order};
 use crate::timeline::about;
 
 /// The interval between samples, each of which examines every pair of brokers.
@@ -30,17 +28,16 @@ impl SlowFollowers {
         }
     }
 
-    /// Returns the cause of lasting replication lag. It explains a violation if the lag outlasted the recovery phase.
-    pub(super) fn cause(&self, now: Instant, checks: &CheckResults, state: &State) -> Option<TypedCause> {
-        let duration = Some(INTERVAL * self.samples.len() as u64).filter(|length| *length >= MIN_LENGTH)?;
-        let is_unrecovered = in_order(checks)
-            .first()
-            .is_some_and(|(report, _)| matches!(report.law, Invariant::IsrFull | Invariant::FullyReplicated));
-        let (explains, (at, chain)) = match self.samples.last()? {
-            last if is_unrecovered && now - last.0 <= MIN_LENGTH => (Symptom::Violation, last),
-            _ => (Symptom::UnsettledPartitions, &self.samples[self.samples.len() / 2]),
-        };
-        let cause = chain.cause(explains, *at, state);
+    /// Returns the cause of lasting replication lag.
+    pub(super) fn cause(&self, state: &State) -> Option<TypedCause> {
+        let duration = INTERVAL * self.samples.len() as u64;
+        if duration < MIN_LENGTH {
+            return None;
+        }
+
+        // The first and the last samples may show a connection that is still changing its rate.
+        let (at, chain) = &self.samples[self.samples.len() / 2];
+        let cause = chain.cause(Symptom::UnsettledPartitions, *at, state);
         Some(TypedCause {
             parts: cause.parts.after(&format!("Replication was at its limit for {}.", about(duration))),
             duration,

@@ -1,5 +1,6 @@
 //! The state of a migration from ZooKeeper to KRaft, and the conditions in it that keep brokers uninformed.
 
+use faultline_invariants::Invariant;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition};
 use faultline_types::kafka::kraft::records::Record;
@@ -265,6 +266,14 @@ pub(super) enum Hazard {
 }
 
 impl Hazard {
+    /// Returns the hazard that a safety invariant checks for, so that its violation proves it.
+    pub(super) const fn checked_by(invariant: Invariant) -> Option<Self> {
+        match invariant {
+            Invariant::RollbackSafe | Invariant::RollbackEpoch => Some(Self::RolledBackBehind { partition: None }),
+            _ => None,
+        }
+    }
+
     pub(super) fn kind(&self) -> CauseKind {
         match self {
             Self::ZooKeeperUnreachable { .. } => CauseKind::DualWriteBlocked,

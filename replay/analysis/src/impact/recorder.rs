@@ -22,12 +22,13 @@ use super::commits::CommitStalls;
 use super::consumption::{Consumption, Lagging, MirrorProgress};
 use super::control::{Control, second_ensemble};
 use super::crash_loop::CrashLoop;
-use super::diagnosis::{Diagnosis, Reason};
+use super::diagnosis::{Diagnosis, Evidence, Reason, UnmetConditions};
 use super::early_deletion::{Deletions, EarlyDeletion};
 use super::followers::SlowFollowers;
 use super::halts::Halts;
 use super::handover::Handover;
 use super::loss::LossCauses;
+use super::migration::Hazard;
 use super::mirrors::Flow;
 use super::obstacle::Obstacle;
 use super::open::WorkloadEnd;
@@ -107,6 +108,7 @@ struct Cluster {
     crash_loop: CrashLoop,
     troubles: Troubles,
     followers: SlowFollowers,
+    unmet: UnmetConditions,
     transactions: TransactionRecorder,
     /// Moment, producer and error of the first failed send of each kind.
     first_failures: Vec<(Instant, ProcessId, ErrorCode)>,
@@ -147,6 +149,7 @@ impl Recorder {
                 crash_loop: CrashLoop::default(),
                 troubles: Troubles::default(),
                 followers: SlowFollowers::default(),
+                unmet: UnmetConditions::default(),
                 transactions: TransactionRecorder::default(),
                 first_failures: Vec::new(),
                 stopped_producer: None,
@@ -406,14 +409,6 @@ impl Recorder {
             (cause.explains, !is_of_worst, std::cmp::Reverse(cause.duration))
         });
 
-        // L-PRODUCE is violated by a stall that never ends, so it has the cause of that stall.
-        if in_order(results).first().is_some_and(|(report, _)| report.law == Invariant::Produce)
-            && outage.as_ref().is_some_and(|stall| !stall.resumed)
-            && causes.iter().all(|cause| cause.explains != Symptom::Violation)
-            && let Some(cause) = causes.iter().find(|it| explains_outage(it) && it.id != CauseId::Stuck)
-        {
-            causes.insert(0, TypedCause { explains: Symptom::Violation, ..cause.clone() });
-        }
         impact.causes = causes.iter().map(TypedCause::released).collect();
         Assessment { impact, table: CauseTable(causes), survival }
     }
@@ -496,6 +491,15 @@ fn unsettled(state: &State, impact: &mut Impact) -> Vec<TypedCause> {
         }
     }
     reasons.values().map(|reason| reason.cause(Symptom::UnsettledPartitions, state.now, state)).collect()
+}
+
+/// Explains the first violation of a run, if a check of a rollback failed at the same moment.
+fn rolled_back_behind(checks: &CheckResults, state: &State) -> Option<TypedCause> {
+    let violations = in_order(checks);
+    let at = violations.first()?.1.at;
+    let mut simultaneous = violations.iter().take_while(|(_, violation)| violation.at == at);
+    let hazard = simultaneous.find_map(|(report, _)| Hazard::checked_by(report.law))?;
+    Some(Reason::Migration(hazard).cause(Symptom::Violation, at, state))
 }
 
 /// Whether stale controllers had no effect; `None` if that could not be checked.
@@ -621,6 +625,8 @@ impl Cluster {
             }
             self.commit_samples.entry(consumer).or_default().add(chains, now);
         }
+        let Self { writes, halts, crash_loop, transactions, .. } = self;
+        self.unmet.sample(&diagnosis, &Evidence { writes, halts, crash_loop, transactions, ledger });
         self.followers.sample(&diagnosis, now);
         self.control.sample(&diagnosis, &self.state);
         let cut_off = diagnosis.cut_off_from_quorum();
@@ -656,7 +662,16 @@ impl Cluster {
             self.samples = stalls.iter().map(key).zip(samples).collect();
             self.writes = self.writes.with_stalls(stalls);
         }
-        let mut stalls = self.writes.finish(now);
+        let mut stalls = self.writes.clone().finish(now);
+        let evidence = Evidence {
+            writes: &self.writes,
+            halts: &self.halts,
+            crash_loop: &self.crash_loop,
+            transactions: &self.transactions,
+            ledger: self.metrics.losses().ledger(),
+        };
+        self.unmet.infer(checks, &stalls, state, &evidence);
+
         let mut by_length: Vec<_> = stalls.iter().collect();
         by_length.sort_by_key(|stall| std::cmp::Reverse(stall.duration()));
         let samples = by_length.into_iter().filter_map(|stall| self.samples.get(&key(stall))).collect();
@@ -704,15 +719,9 @@ impl Cluster {
             }
             impact.stale_controller_fenced = impact.stale_controller_fenced.and(Some(false));
         }
-        causes.extend(self.halts.cause(now, checks, state));
-        causes.extend(self.crash_loop.cause(checks, state));
-        causes.extend(self.followers.cause(now, checks, state));
-        let violations = in_order(checks);
-        if let Some((_, first)) = violations.first() {
-            let at_once = violations.iter().filter(|(_, it)| it.at == first.at).map(|(report, _)| report.law);
-            let chain = Diagnosis::new(state).migration_violation(&Vec::from_iter(at_once));
-            causes.extend(chain.map(|chain| chain.cause(Symptom::Violation, first.at, state)));
-        }
+        causes.extend(self.halts.cause(now, state));
+        causes.extend(self.followers.cause(state));
+        causes.extend(rolled_back_behind(checks, state));
         impact.losses.extend(losses);
         impact.reread_records += self.reads.reread();
         let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), has_read, state);
@@ -746,14 +755,20 @@ impl Cluster {
         causes.extend(SizeLog::unfinished(state));
         causes.extend(unsettled(state, impact));
         let losses = self.metrics.losses();
+        let violations = Vec::from_iter(in_order(checks).into_iter().map(|(_, it)| (it, self.unmet.subject(it.law))));
         causes.extend(self.transactions.finish(
             now,
             state,
             self.applications.as_ref().and_then(|it| it.session.as_ref()),
             losses,
-            checks,
+            &violations,
             &mut impact.transactions,
         ));
+        // A mechanism that the events show goes deeper than the last wait.
+        let is_mechanism = |it: &TypedCause| it.explains == Symptom::Violation && it.id != CauseId::BrokenTransaction;
+        if !causes.iter().any(is_mechanism) {
+            causes.splice(..0, self.unmet.cause(checks, state));
+        }
 
         let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
         found.extend(all.map(|cause| TypedCause { cluster: self.id, ..cause }));

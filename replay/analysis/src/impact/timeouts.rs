@@ -13,6 +13,7 @@ use faultline_types::kafka::kraft::records::Record;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
+use super::diagnosis::ClockWaits;
 use crate::timeline::committed::CommittedLog;
 
 /// A timeout that takes a broker out of an ISR.
@@ -35,10 +36,13 @@ pub(super) struct Timeouts {
     active: ChunkedSet<BrokerId>,
     /// The start of each broker's latest controlled shutdown.
     shutdowns: ChunkedMap<ProcessId, Instant>,
+    /// The timeouts that have not fired, because a clock stepped back.
+    pub(super) clock_waits: ClockWaits,
 }
 
 impl Timeouts {
     pub(super) fn observe(&mut self, seen: &Observed, brokers: &ChunkedMap<BrokerId, ProcessId>) {
+        self.clock_waits.observe(seen);
         for record in self.log.observe(seen) {
             if let Some(process) = self.on_record(record).and_then(|broker| brokers.get(&broker)) {
                 self.expiries.push((*process, seen.at));

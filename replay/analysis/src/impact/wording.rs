@@ -48,6 +48,7 @@ impl Reason {
             Self::NotStarted { wait: Some(wait), .. } => wait.kind(),
             Self::Operation(obstacle) => obstacle.kind(),
             Self::Migration(hazard) => hazard.kind(),
+            Self::Impasse(impasse) => impasse.kind(),
             _ => self.id().into(),
         }
     }
@@ -86,6 +87,7 @@ impl Reason {
             Self::StaleFollower { .. } => CauseId::StaleFollower,
             Self::Operation(obstacle) => obstacle.kind().id(),
             Self::Migration(hazard) => hazard.kind().id(),
+            Self::Impasse(impasse) => impasse.kind().id(),
             Self::HighWatermark { .. }
             | Self::DepartedFollower { .. }
             | Self::RestartedFollower { .. }
@@ -396,6 +398,7 @@ impl Reason {
             ),
             Self::Operation(obstacle) => obstacle.text(state),
             Self::Migration(hazard) => hazard.text(state),
+            Self::Impasse(impasse) => impasse.text(state),
             Self::StaleSource { consumer, source } => format!(
                 "{} kept fetching from {}, which did not know that it had lost the leadership, and received no new records.",
                 name(consumer),
@@ -491,6 +494,7 @@ impl Reason {
             Self::NotStarted { wait: Some(wait), .. } => wait.fix(state)?,
             Self::Operation(obstacle) => obstacle.fix(state).to_owned(),
             Self::Migration(hazard) => hazard.fix().to_owned(),
+            Self::Impasse(impasse) => impasse.fix()?.to_owned(),
             _ => return None,
         })
     }

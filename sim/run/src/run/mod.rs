@@ -13,6 +13,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_analysis::checks::checker::{self, CheckResults};
+use faultline_analysis::checks::internal_facts::InternalFacts;
 use faultline_analysis::checks::mirrors::MirrorVerdict;
 use faultline_cluster::kafka;
 use faultline_cluster::kafka::client::ClientTimer;
@@ -439,7 +440,8 @@ impl Run {
             waits::enable(sim);
             sim.run_until(at, &mut CheckingObserver { clusters, watcher });
             if let Some(inspector) = watcher.inspector() {
-                inspector.inspect(&RunFacts { sim, injector, copies: sizes.copies() });
+                let internal = InternalFacts::new(sizes.copies(), &mut clusters.checkers(), sim.now());
+                inspector.inspect(&RunFacts { sim, injector, internal });
             }
         }
         sim.run_until(until, &mut CheckingObserver { clusters, watcher });

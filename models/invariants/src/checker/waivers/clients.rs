@@ -27,7 +27,7 @@ impl Waivers<'_> {
         } else if self.leaderless(partition).is_some() {
             Some("a partition has lost every replica that may lead it")
         } else {
-            let permit = self.stuck_offset(partition).and_then(|_| self.of(Subject::StableOffset(partition)));
+            let permit = self.stuck_offset(partition).and_then(|_| self.of(&Subject::StableOffset(partition)));
             permit.map(|_| "a transaction that cannot end holds the last stable offset")
         }
     }
@@ -52,7 +52,9 @@ impl Waivers<'_> {
         for group in roster.config.groups.iter().map(|it| &it.group).filter(|it| self.members(it).next().is_some()) {
             let name = roster.config.offsets_partition(group);
             if roster.partition(name).and_then(|it| self.too_few(it)) == Some(Permit::TooFewSurvivingReplicas) {
-                unmet.add(since, Subject::Group(group), || format!("group {group} cannot commit offsets to {name}"));
+                unmet.add(since, Subject::Group(group.clone()), || {
+                    format!("group {group} cannot commit offsets to {name}")
+                });
             }
         }
     }

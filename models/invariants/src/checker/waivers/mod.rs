@@ -30,6 +30,18 @@ impl InvariantChecker {
             self.stalled_by_clock.push(broker);
         }
     }
+
+    /// Returns the reason for [`Permit::PermanentlyDegraded`] in this run. The released `Permit` has no variant for the
+    /// other things that last beyond the faults, so they share this one.
+    pub(super) fn degradation(&self) -> &'static str {
+        let has_clock_wait = !self.stalled_by_clock.is_empty();
+        match (self.deadline.has_permanent_fault(), has_clock_wait) {
+            (true, false) => Permit::PermanentlyDegraded.reason(),
+            (true, true) => "a permanent fault, or a wait for a wall clock that stepped back, affects a needed process",
+            (false, true) => "a broker waits for a deadline that a backward step of its wall clock has moved away",
+            (false, false) => "a process that is needed stays stopped",
+        }
+    }
 }
 
 /// The waivers at one instant.
@@ -66,9 +78,11 @@ impl<'a> Waivers<'a> {
     }
 
     /// Returns the waiver that covers a subject.
-    pub(super) fn of(&self, subject: Subject<'_>) -> Option<Permit> {
-        self.quorum.get_or_init(|| self.quorum()).or_else(|| match subject {
-            Subject::Quorum => None,
+    pub(super) fn of(&self, subject: &Subject) -> Option<Permit> {
+        self.quorum.get_or_init(|| self.quorum()).or_else(|| match *subject {
+            Subject::Quorum | Subject::MetadataCopy | Subject::DualWrite => None,
+            // A failed disk waives a partition's leader, but not the controller's choice of that disk.
+            Subject::OfflineLeader(_) => None,
             Subject::Sessions => self.degraded(&self.all(ProcessKind::Session), &self.voters),
             Subject::Server(process) => self.server(process),
             Subject::Metadata(partition, broker) => self.server(broker).or_else(|| self.unreported_isr(partition)),
@@ -76,16 +90,18 @@ impl<'a> Waivers<'a> {
                 Some(Permit::UnannouncedConfig)
             }
             Subject::Config(broker, _) => self.server(broker),
-            Subject::Log(partition, broker) => self.server(broker).or_else(|| self.leaderless(partition)),
+            Subject::Log(partition, broker) | Subject::IsrChange(partition, broker) => {
+                self.server(broker).or_else(|| self.leaderless(partition))
+            }
             Subject::Leader(partition) => self.replicas(partition).into_iter().find_map(|it| self.server(it)),
-            Subject::Replication(partition) => self.replication(partition),
+            Subject::Replication(partition) | Subject::Follower(partition, _) => self.replication(partition),
             Subject::Reassignment { is_blocked: true, .. } => Some(Permit::NeededBrokerGone),
             Subject::Reassignment { partition, .. } => self.replication(partition).or_else(|| self.too_few(partition)),
             Subject::Deletion(partition) => self.deletion(partition),
             Subject::Writes(partition, producer) => self.writes(partition, producer),
-            Subject::Group(group) => self.group(group),
-            Subject::Reads(group, partition) => self.reads(group, partition),
-            Subject::Transaction(id) => self.transaction(id),
+            Subject::Group(ref group) => self.group(group),
+            Subject::Reads(ref group, partition) => self.reads(group, partition),
+            Subject::Transaction(ref id) => self.transaction(id),
             Subject::StableOffset(partition) => self.stable_offset(partition),
         })
     }

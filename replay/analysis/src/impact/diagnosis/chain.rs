@@ -32,13 +32,15 @@ struct Proviso {
     replaced_hops: usize,
 }
 
-/// The requests of a client for a partition.
+/// The requests that wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Subject {
     Writes(ProcessId, TopicPartition),
     Reads(ProcessId, TopicPartition),
     /// The tasks of a MirrorMaker worker.
     Tasks(ProcessId),
+    /// The fetches that would complete a partition's ISR.
+    Replication(TopicPartition),
 }
 
 /// Something that is waited for.
@@ -177,6 +179,7 @@ impl Chain {
                 (requests, name(client), place("to", id))
             }
             Subject::Writes(client, id) => ("Writes", name(client), place("to", id)),
+            Subject::Replication(id) => ("Replication", state.topics.partition(id), None),
             Subject::Tasks(worker) => ("The tasks", name(worker), None),
             Subject::Reads(client, id) => match (state.group_of(client), self.hops.last()) {
                 // The partition may belong to another member, or to none.

@@ -1,6 +1,5 @@
 //! Waits that a migration from ZooKeeper to KRaft, or its rollback, has caused.
 
-use faultline_invariants::Invariant;
 use faultline_types::id::{FaultId, ProcessId};
 use faultline_types::kafka::migration::{DriverError, DriverState, MigrationState, NodeMode};
 use faultline_types::observation::StepClass;
@@ -143,42 +142,47 @@ impl Diagnosis<'_> {
                 && state.voters.iter().any(is_stopped)
     }
 
-    /// Explains the first violation of a run that has just ended, if a hazard of the migration led to it. `violated`
-    /// has its invariant, followed by those that were violated at the same moment.
-    pub(in crate::impact) fn migration_violation(&self, violated: &[Invariant]) -> Option<Chain> {
-        let state = self.state;
-        let migration = state.migration.as_ref()?;
-        if violated.iter().any(|it| matches!(it, Invariant::RollbackSafe | Invariant::RollbackEpoch)) {
-            return Some(Reason::Migration(Hazard::RolledBackBehind { partition: None }).into());
+    /// Explains a migration or rollback that keeps the whole cluster from recovering.
+    pub(super) fn broken_migration(&self) -> Option<Chain> {
+        let migration = self.state.migration.as_ref()?;
+        if let Some((broker, exited)) = migration.rejected
+            && self.state.now - exited <= RESTART_LOOP
+            && migration.mode(broker) == NodeMode::Kraft
+            && migration.state == Some(MigrationState::PreMigration)
+        {
+            return Some(Reason::Migration(Hazard::KraftBrokerBeforeCopy { broker }).into());
         }
-        violated.iter().find(|it| it.name().starts_with("L-"))?;
-        let rejected = migration.rejected.filter(|(_, at)| state.now - *at <= RESTART_LOOP);
-        let hazard = rejected.and_then(|(broker, _)| match (migration.mode(broker), migration.state) {
-            (NodeMode::Kraft, Some(MigrationState::PreMigration)) => Some(Hazard::KraftBrokerBeforeCopy { broker }),
-            _ => None,
-        });
-        let hazard = hazard.or_else(|| self.stranded_broker().filter(|_| violated.contains(&Invariant::AllRegistered)));
-        let is_stalled = violated.iter().any(|it| matches!(it, Invariant::MigrationDone | Invariant::DualWriteResumes));
-        let stalled = || self.stalled_migration().filter(|_| is_stalled || !migration.has_quorum);
-        let chain = hazard.map(|hazard| Reason::Migration(hazard).into()).or_else(stalled);
-
-        let is_writing = migration.advanced.is_some_and(|at| state.now - at <= TRANSITION);
-        if chain.is_none() && is_writing && violated.contains(&Invariant::DualWriteResumes) {
-            return Some(Reason::Migration(Hazard::SlowDualWrite).into());
-        }
-        chain
+        if migration.has_quorum { None } else { self.stalled_migration() }
     }
 
-    /// Returns a broker that still runs in ZooKeeper mode, whose registration a finalised quorum rejects.
-    fn stranded_broker(&self) -> Option<Hazard> {
-        let state = self.state;
-        let migration = state.migration.as_ref()?;
-        if !migration.has_quorum || migration.state != Some(MigrationState::PostMigration) {
+    /// Explains why ZooKeeper is behind although the driver keeps writing to it, if it does.
+    pub(super) fn slow_dual_write(&self) -> Option<Chain> {
+        let advanced = self.state.migration.as_ref()?.advanced?;
+        if self.state.now - advanced > TRANSITION {
             return None;
         }
-        let broker =
-            state.started_brokers().find(|it| migration.mode(*it) != NodeMode::Kraft && state.is_running(*it))?;
-        Some(Hazard::FinalizedEarly { broker })
+        Some(Reason::Migration(Hazard::SlowDualWrite).into())
+    }
+
+    /// Explains a broker that still runs in ZooKeeper mode after the migration was finalised. It gets no updates, even
+    /// if a controller that still has the migration flag has accepted its registration.
+    pub(super) fn stranded(&self, broker: ProcessId) -> Option<Chain> {
+        let migration = self.state.migration.as_ref()?;
+        let is_finalized = migration.has_quorum && migration.state == Some(MigrationState::PostMigration);
+        let is_broker = self.state.identity(broker).is_some();
+        if !is_finalized || !is_broker || migration.mode(broker) == NodeMode::Kraft {
+            return None;
+        }
+        Some(Reason::Migration(Hazard::FinalizedEarly { broker }).into())
+    }
+
+    /// Explains a ZooKeeper-mode broker that gets no updates, because the driver that sends them is stuck.
+    pub(super) fn behind_driver(&self, broker: ProcessId) -> Option<Chain> {
+        let migration = self.state.migration.as_ref()?;
+        if !migration.has_quorum || !migration.is_kraft() || migration.mode(broker) != NodeMode::Migrating {
+            return None;
+        }
+        self.driver(self.state.controller?)
     }
 
     fn driver(&self, controller: ProcessId) -> Option<Chain> {

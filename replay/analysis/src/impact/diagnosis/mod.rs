@@ -5,7 +5,10 @@
 //! example. Real hosts offer only the latter. Where the evidence ends, so does the chain, with [`Reason::Unknown`].
 
 mod chain;
+mod clock_waits;
+mod conditions;
 mod harm;
+mod impasse;
 mod migration;
 mod mirrors;
 mod premise;
@@ -17,6 +20,7 @@ mod replication;
 mod saturation;
 mod start_up;
 mod steps;
+mod unmet;
 mod writes;
 
 use std::cell::RefCell;
@@ -27,12 +31,16 @@ use faultline_types::time::Instant;
 use faultline_types::waits::Facts;
 
 pub(super) use self::chain::Chain;
+pub(super) use self::clock_waits::ClockWaits;
+pub(super) use self::conditions::Evidence;
 pub(super) use self::harm::Harm;
 use self::harm::Hindrance;
+use self::impasse::Impasse;
 pub(super) use self::mirrors::{MirrorDiagnosis, Side};
 pub(super) use self::premise::{Premise, Sampled};
 pub(super) use self::reason::Reason;
 pub use self::saturation::Relief;
+pub(super) use self::unmet::UnmetConditions;
 use super::state::{Partition, State};
 
 /// A cluster at one moment. The state of the quorum and of each path is computed once for all waiting clients.

@@ -7,6 +7,7 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::time::Span;
 
 use super::harm::Harm;
+use super::impasse::Impasse;
 use crate::impact::migration::Hazard;
 use crate::impact::obstacle::Obstacle;
 use crate::impact::state::{Absence, MinIsr};
@@ -252,6 +253,7 @@ pub(in crate::impact) enum Reason {
     },
     Operation(Obstacle),
     Migration(Hazard),
+    Impasse(Impasse),
     /// A producer's records wait for its transaction, not for their partition.
     Transaction {
         producer: ProcessId,

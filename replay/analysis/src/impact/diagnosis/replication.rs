@@ -126,7 +126,11 @@ impl Diagnosis<'_> {
         // Leader and follower disagree on the epoch until the controller has reached both.
         let uninformed = match self.facts?.replica(follower, wait.id) {
             Replica::Follower { epoch, is_backing_off, .. } if epoch == own_epoch => {
-                return self.isr_change(wait).or(is_backing_off.then(|| Reason::FetchBackoff { follower }.into()));
+                if !is_backing_off {
+                    return self.isr_change(wait);
+                }
+                let backoff = self.delayed_fetch(follower).unwrap_or_else(|| Reason::FetchBackoff { follower }.into());
+                return Some(self.isr_change(wait).unwrap_or(backoff));
             }
             Replica::Follower { epoch, .. } if epoch > own_epoch => wait.leader,
             _ => follower,

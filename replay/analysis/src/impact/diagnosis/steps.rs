@@ -74,14 +74,19 @@ impl Diagnosis<'_> {
         })
     }
 
+    /// Explains a reassignment that both adds and removes one broker.
+    pub(super) fn endless_reassignment(&self, id: TopicPartition) -> Option<Reason> {
+        let moving = self.state.operations.metadata.assignment(id)?;
+        let broker = *moving.adding.iter().find(|broker| moving.removing.contains(broker))?;
+        Some(Reason::Operation(Obstacle::EndlessReassignment { partition: id, broker }))
+    }
+
     /// Returns the reason why a partition has no leader or an incomplete ISR, if it is known.
     pub(in crate::impact) fn missing_replica(&self, id: TopicPartition) -> Option<Reason> {
         let state = self.state;
         let partition = state.partitions.get(&id)?;
-        if let Some(moving) = state.operations.metadata.assignment(id)
-            && let Some(&broker) = moving.adding.iter().find(|broker| moving.removing.contains(broker))
-        {
-            return Some(Reason::Operation(Obstacle::EndlessReassignment { partition: id, broker }));
+        if let Some(reason) = self.endless_reassignment(id) {
+            return Some(reason);
         }
 
         let is_serving = |replica: &ProcessId| partition.isr.contains(replica) && state.is_running(*replica);

@@ -16,6 +16,7 @@ use super::obstacle::Obstacle;
 use super::parts::TypedCause;
 use super::state::State;
 use super::{CauseId, CauseKind, Recorder, STALL, Symptom, WriteStall};
+use crate::checks::internal_facts::InternalFacts;
 use crate::timeline::{about, size};
 
 /// A recovery or a catch-up, by its index.
@@ -131,7 +132,7 @@ impl SizeLog {
         }
 
         log.catch_ups.iter_mut().for_each(|catch_up| catch_up.latest = None);
-        let all = facts.copies().downcast_ref::<Vec<CopyProgress>>().map_or(&[][..], Vec::as_slice);
+        let all = InternalFacts::of(facts).map_or(&[][..], |facts| &facts.copies);
         for copies in all.chunk_by(|a, b| a.follower == b.follower) {
             if state.deployment.process(copies[0].follower).is_some_and(|it| it.cluster == state.scenario.cluster_id) {
                 log.add(copies, now);

@@ -12,6 +12,7 @@ mod waits;
 
 use std::sync::Arc;
 
+use faultline_invariants::{Subject, Violation};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
@@ -38,7 +39,6 @@ use super::applications::Session;
 use super::cause::{CauseId, Symptom};
 use super::diagnosis::{Chain, Diagnosis, Reason};
 use super::state::State;
-use crate::checks::checker::{CheckResults, in_order};
 use crate::checks::ledger::Ledger;
 use crate::checks::losses::Losses;
 use crate::impact::parts::TypedCause;
@@ -144,14 +144,15 @@ impl TransactionRecorder {
         Some(Reason::LastStableOffset { consumer, partition, producer: ledger.all()[txn].producer })
     }
 
-    /// Adds the results of a run that ends `now` to `impact`, and returns their causes.
+    /// Adds the results of a run that ends `now` to `impact`, and returns their causes. `violations` has the
+    /// earliest first, each with its subject if it concerns liveness.
     pub(super) fn finish(
         self,
         now: Instant,
         state: &State,
         session: Option<&Session>,
         losses: &Losses,
-        checks: &CheckResults,
+        violations: &[(&Violation, Option<&Subject<TopicPartition>>)],
         impact: &mut TransactionImpact,
     ) -> Vec<TypedCause> {
         let ledger = losses.ledger();
@@ -175,7 +176,7 @@ impl TransactionRecorder {
             ledger,
             state,
         };
-        let finding = in_order(checks).into_iter().find_map(|(_, it)| Some((evidence.explain(it)?, it.at)));
+        let finding = violations.iter().find_map(|(it, subject)| Some((evidence.explain(it, *subject)?, it.at)));
 
         let worst = stalls.iter().max_by_key(|stall| stall.measured.weight());
         let of_stall = worst.map(|it| (&it.measured.transactional_id, ledger.all()[it.txn].began..=it.measured.until));

@@ -1,25 +1,23 @@
 //! Causes of violations that concern transactions.
 
-use faultline_invariants::{Invariant, Violation};
+use faultline_invariants::{Invariant, Subject, Violation};
 use faultline_scenario::deployment::ProcessKind;
-use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
-use faultline_types::id::ProcessId;
+use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::kafka::transaction::workload::Mistake;
 use faultline_types::kafka::transaction::{Outcome, TransactionalId};
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::journal::Journal;
 use super::mechanism::{Events, Mechanism};
 use super::moment;
-use super::results::{Explanation, FatalError};
+use super::results::{Explanation, FatalError, LsoStall};
 use super::stalls::Stall;
 use crate::checks::ledger::{Ledger, Txn};
 use crate::impact::cause::{CauseId, Symptom};
 use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
-use crate::released;
 
 /// The cause of a violation.
 pub(super) struct Attribution {
@@ -41,8 +39,13 @@ pub(super) struct Evidence<'a> {
 }
 
 impl Evidence<'_> {
-    /// Returns the cause of a violation; `None` if the violation does not concern transactions.
-    pub(super) fn explain(&self, violation: &Violation) -> Option<Attribution> {
+    /// Returns the cause of a violation; `None` if the violation does not concern transactions. `unmet` is the subject
+    /// of a liveness violation.
+    pub(super) fn explain(
+        &self,
+        violation: &Violation,
+        unmet: Option<&Subject<TopicPartition>>,
+    ) -> Option<Attribution> {
         let finding = |cause: TypedCause, defect, subject| Attribution {
             explanation: Explanation { invariant: violation.law.name(), cause: cause.id, defect },
             cause,
@@ -55,38 +58,10 @@ impl Evidence<'_> {
         if let Some((cause, txn)) = self.mistake(violation) {
             return Some(finding(cause, None, txn.map(subject)));
         }
-        let is_liveness = matches!(violation.law, Invariant::Produce | Invariant::TxnResolved);
-        // A producer that has stopped explains nothing about the topics of others, or about a group's lag.
-        let is_involved = |producer| match self.state.deployment.process(producer).map(|it| &it.kind) {
-            Some(ProcessKind::Producer { topics, .. }) => {
-                violation.law == Invariant::Produce && topics.iter().any(|topic| released::is_about(violation, *topic))
-            }
-            _ => true,
-        };
-        let stopped = self
-            .fatal
-            .iter()
-            .rfind(|(error, _)| error.stopped && error.at <= violation.at && is_involved(error.producer));
-        if let Some((error, cause)) =
-            stopped.filter(|_| matches!(violation.law, Invariant::Produce | Invariant::Consume))
-        {
-            let txn = self.ledger.latest(error.producer);
-            return Some(finding(TypedCause { explains: Symptom::Violation, ..cause.clone() }, None, txn.map(subject)));
+        if let Some((cause, txn)) = unmet.and_then(|unmet| self.wait_of(unmet, violation.at)) {
+            return Some(finding(cause, None, txn.map(subject)));
         }
-        if let Some((cause, txn)) = self.endless_retries(violation) {
-            return Some(finding(cause, None, Some(subject(txn))));
-        }
-        // An open transaction keeps no other producer from writing, but one that lacks a marker blocks its own.
-        let is_relevant =
-            |it: &&Stall| violation.law == Invariant::TxnResolved || it.measured.cause == CauseId::TransactionMarkers;
-        let unresolved = self.stalls.iter().filter(|it| it.measured.until >= violation.at || !it.measured.resumed);
-        if let Some(stall) = unresolved.filter(is_relevant).min_by_key(|it| it.measured.from)
-            && is_liveness
-        {
-            let cause = stall.cause(Symptom::Violation, self.state, self.ledger);
-            let fix = cause.fix.clone().or_else(|| Some(RESTART_COORDINATOR.to_owned()));
-            return Some(finding(TypedCause { fix, ..cause }, None, Some(subject(&self.ledger.all()[stall.txn]))));
-        }
+
         if violation.law == Invariant::AbortedRead && !exposes_abort(violation, self.ledger.all(), self.isolated) {
             return None;
         }
@@ -109,29 +84,74 @@ impl Evidence<'_> {
         found.max_by_key(|(_, mechanism)| mechanism.cause.at)
     }
 
-    /// Returns the cause of a group's lag if a transform's sends time out whenever it repeats its input, and the last attempt.
-    fn endless_retries(&self, violation: &Violation) -> Option<(TypedCause, &Txn)> {
-        if violation.law != Invariant::Consume {
-            return None;
-        }
-
+    /// Returns the application or transaction that a subject was waiting for at `at`, as a cause.
+    fn wait_of(&self, subject: &Subject<TopicPartition>, at: Instant) -> Option<(TypedCause, Option<&Txn>)> {
         let state = self.state;
-        let is_of_group = |process| match state.deployment.process(process).map(|it| &it.kind) {
-            Some(ProcessKind::Consumer { group: Some(group), .. }) => mentions(violation, &group.to_string()),
-            _ => false,
-        };
-        let mut timeouts: ChunkedMap<ProcessId, Vec<&Txn>> = ChunkedMap::new();
-        for txn in self.ledger.all().iter().filter(|txn| is_of_group(txn.producer)) {
-            match txn.end.filter(|end| end.at <= violation.at) {
-                Some(end) if end.error == Some(ErrorCode::RequestTimedOut) => {
-                    timeouts.entry(txn.producer).or_default().push(txn);
-                }
-                Some(_) => _ = timeouts.remove(&txn.producer),
-                None => {}
+        match subject {
+            Subject::Writes(partition, producer) => {
+                let is_writer = |process| match producer {
+                    Some(producer) => *producer == process,
+                    None => self.may_write(process, *partition),
+                };
+                // An open transaction keeps no other producer from writing, but one that lacks a marker blocks its own.
+                let lacks_marker = |stall: &LsoStall| stall.cause == CauseId::TransactionMarkers;
+                self.stopped(is_writer, at).or_else(|| self.unresolved(lacks_marker, at))
             }
+            Subject::Reads(group, _) => {
+                // A real client's group is not in the scenario.
+                let is_member = |process| state.group_of(process) == Some(group) || state.is_application(process);
+                self.stopped(is_member, at).or_else(|| self.endless_retries(group, at))
+            }
+            Subject::Transaction(id) => self.unresolved(|stall| stall.transactional_id == *id, at),
+            Subject::StableOffset(partition) => self.unresolved(|stall| stall.partition == *partition, at),
+            // The servers and a group's membership never wait for a transaction.
+            _ => None,
+        }
+    }
+
+    fn may_write(&self, process: ProcessId, partition: TopicPartition) -> bool {
+        match self.state.deployment.process(process).map(|it| &it.kind) {
+            Some(ProcessKind::Producer { topics, .. }) => topics.contains(&partition.topic),
+            _ => self.ledger.all().iter().any(|txn| txn.producer == process && txn.partitions.contains(&partition)),
+        }
+    }
+
+    /// Returns the fatal error after which the last of the needed applications had stopped by `at`.
+    fn stopped(&self, is_needed: impl Fn(ProcessId) -> bool, at: Instant) -> Option<(TypedCause, Option<&Txn>)> {
+        let (error, cause) = self.fatal.iter().rfind(|(it, _)| it.stopped && it.at <= at && is_needed(it.producer))?;
+        Some((TypedCause { explains: Symptom::Violation, ..cause.clone() }, self.ledger.latest(error.producer)))
+    }
+
+    /// Returns the oldest relevant stall of a last stable offset that lasted until `at`.
+    fn unresolved(&self, is_relevant: impl Fn(&LsoStall) -> bool, at: Instant) -> Option<(TypedCause, Option<&Txn>)> {
+        let lasting = self.stalls.iter().filter(|it| it.measured.until >= at || !it.measured.resumed);
+        let stall = lasting.filter(|it| is_relevant(&it.measured)).min_by_key(|it| it.measured.from)?;
+
+        let mut cause = stall.cause(Symptom::Violation, self.state, self.ledger);
+        cause.fix.get_or_insert_with(|| RESTART_COORDINATOR.to_owned());
+        Some((cause, Some(&self.ledger.all()[stall.txn])))
+    }
+
+    /// Returns the cause of a group's lag at `at` if a transform's sends timed out whenever it repeated its input, and
+    /// the last attempt.
+    fn endless_retries(&self, group: &Group, at: Instant) -> Option<(TypedCause, Option<&Txn>)> {
+        let state = self.state;
+        let mut series: Vec<Vec<&Txn>> = Vec::new();
+        for member in state.members_of(group) {
+            let mut timeouts = Vec::new();
+            for txn in self.ledger.all().iter().filter(|txn| txn.producer == member) {
+                match txn.end.filter(|end| end.at <= at) {
+                    Some(end) if end.error == Some(ErrorCode::RequestTimedOut) => timeouts.push(txn),
+                    Some(_) => series.push(std::mem::take(&mut timeouts)),
+                    None => {}
+                }
+            }
+            series.push(timeouts);
         }
 
-        let attempts = timeouts.values().max_by_key(|it| it.len()).filter(|it| it.len() >= MIN_ATTEMPTS)?;
+        let is_recent = |txn: &&Txn| txn.end.is_some_and(|end| end.at + CATCH_UP >= at);
+        series.retain(|attempts| attempts.len() >= MIN_ATTEMPTS && attempts.last().is_some_and(is_recent));
+        let attempts = series.into_iter().max_by_key(Vec::len)?;
         let (first, last) = (attempts[0], attempts[attempts.len() - 1]);
         let text = format!(
             "From {}, {} transactions of {} in a row had sends that timed out (delivery.timeout.ms={}). It rewound \
@@ -142,7 +162,7 @@ impl Evidence<'_> {
             state.producer_config(last.producer)?.delivery_timeout_ms
         );
         let cause = TypedCause::new(CauseId::DeliveryTimeout, Symptom::Violation, first.began, text);
-        Some((cause.with_fix(SMALLER_BATCHES), last))
+        Some((cause.with_fix(SMALLER_BATCHES), Some(last)))
     }
 
     /// Returns the programming error of a transform that explains the violation, and a transaction that shows it.
@@ -192,15 +212,14 @@ impl Evidence<'_> {
 
 /// Returns whether the description of a violation names an id.
 fn names(violation: &Violation, id: &TransactionalId) -> bool {
-    mentions(violation, &id.0)
-}
-
-fn mentions(violation: &Violation, name: &str) -> bool {
-    [&violation.what, &violation.state].into_iter().flat_map(|text| text.split([' ', ','])).any(|word| word == name)
+    [&violation.what, &violation.state].into_iter().flat_map(|text| text.split([' ', ','])).any(|word| word == &*id.0)
 }
 
 /// Number of timeouts in a row from which a transform counts as stuck. Fewer may just span the end of a fault.
 const MIN_ATTEMPTS: usize = 3;
+
+/// Time for which a series of timeouts still explains a lag after its last one.
+const CATCH_UP: Span = Span::from_secs(150);
 
 const SMALLER_BATCHES: &str = "If its output partitions accept writes, one poll returns more than its connection can \
                                deliver in time. Lower max.poll.records, or raise delivery.timeout.ms.";
