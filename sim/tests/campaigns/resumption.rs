@@ -14,6 +14,7 @@ const KAFKA: &str = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata
 const SCRIPT: &str = "#!/bin/sh\necho kafka\n";
 const LIGHT: &str = "--seeds 0..2 --duration 2s --rate 1 --topics 1 --partitions 1 --jobs 1";
 const RESUMED: &str = "resumes with its stored scenario";
+const UNTESTED: &str = "the timers in today's files are not being tested";
 const REFUSED: &str = "holds another campaign";
 
 fn project() -> tempfile::TempDir {
@@ -160,6 +161,77 @@ fn a_release_without_digests_resumes_if_only_the_timers_that_it_lacked_differ() 
     assert_refused(&resume("edited", "24b1483"), REFUSED);
 }
 
+fn with_grace(seconds: u32) -> String {
+    let template = format!("    template: {{pod: {{terminationGracePeriodSeconds: {seconds}}}}}\n    config:");
+    KAFKA.replace("    config:", &template)
+}
+
+/// Runs a campaign in `out`, and leaves it as a release without digests and timers would have. Returns its command.
+fn run_without_timers(dir: &Path) -> String {
+    let line = format!("fuzz --cluster conf {LIGHT} --out out");
+    assert_ran(&sim_line(dir, &line));
+    fs::remove_file(dir.join("out/inputs.json")).unwrap();
+    rewrite(&dir.join("out"), "24b1483", without_timers);
+    take_a_minute(&dir.join("out"));
+    line
+}
+
+/// Makes a campaign's cases take a minute, however fast this machine is.
+fn take_a_minute(campaign: &Path) {
+    let results = fs::File::open(campaign.join("results.jsonl")).unwrap();
+    results.set_modified(results.metadata().unwrap().modified().unwrap() + std::time::Duration::from_secs(60)).unwrap();
+}
+
+#[cfg(unix)]
+#[test]
+fn a_timer_that_was_edited_next_to_its_campaign_is_refused() {
+    let dir = project();
+    let dir = dir.path();
+    if dir.metadata().unwrap().created().is_err() {
+        return skipped("the file system keeps no creation times");
+    }
+    let line = run_without_timers(dir);
+
+    write(dir, "conf/kafka.yaml", with_grace(5));
+    for _ in 0..2 {
+        assert_refused(&sim_line(dir, &line), "modified since it began: conf/kafka.yaml");
+    }
+    // A file without timers may have been rewritten as it was.
+    write(dir, "conf/kafka.yaml", KAFKA);
+    assert_contains(&assert_ran(&sim_line(dir, &line)), &[RESUMED, UNTESTED]);
+}
+
+#[test]
+fn a_fresh_checkout_resumes_without_its_timers_and_is_never_called_unchanged() {
+    let dir = project();
+    let dir = dir.path();
+    write(dir, "conf/kafka.yaml", with_grace(5));
+    let line = run_without_timers(dir);
+    fs::rename(dir.join("conf"), dir.join("former")).unwrap();
+    copy(&dir.join("former"), &dir.join("conf"));
+
+    for _ in 0..3 {
+        let printed = assert_ran(&sim_line(dir, &line));
+        assert_contains(&printed, &[RESUMED, UNTESTED]);
+        assert!(!printed.contains("unchanged files"), "{printed}");
+    }
+    write(dir, "conf/kafka.yaml", with_grace(6));
+    assert_refused(&sim_line(dir, &line), "changed since it ran: conf/kafka.yaml");
+}
+
+#[test]
+fn a_refusal_lists_the_users_changes_before_the_timers() {
+    let dir = project();
+    let dir = dir.path();
+    let line = run_without_timers(dir);
+    write(dir, "conf/kafka.yaml", KAFKA.replace("replicas: 3", "replicas: 4"));
+
+    let printed = all_output(&sim_line(dir, &line));
+    let (own, timers) = printed.split_once("did not import the supervisor's timers").expect(&printed);
+    assert_contains(own, &[REFUSED, "topology.hosts."]);
+    assert!(!own.contains("supervisor.brokers") && timers.contains("supervisor.brokers"), "{printed}");
+}
+
 #[test]
 fn a_survey_without_digests_resumes_if_only_the_end_state_that_it_dropped_differs() {
     let dir = project();
@@ -219,11 +291,7 @@ fn a_release_without_digests_resumes_in_place_if_no_input_was_touched() {
         assert_ran(&sim_line(dir, &line));
         fs::remove_file(dir.join("out/inputs.json")).unwrap();
         rewrite(&dir.join("out"), "5401bd1", with_other_default);
-        // However fast this machine is, the cases took a minute.
-        let results = fs::File::open(dir.join("out/results.jsonl")).unwrap();
-        results
-            .set_modified(results.metadata().unwrap().modified().unwrap() + std::time::Duration::from_secs(60))
-            .unwrap();
+        take_a_minute(&dir.join("out"));
 
         edit(dir);
         let printed = all_output(&sim_line(dir, &line));

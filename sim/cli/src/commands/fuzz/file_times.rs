@@ -1,4 +1,4 @@
-//! Evidence from the file system's clock that inputs are unchanged, for those of which a campaign has no digest.
+//! Evidence from the file system's clock about the inputs of which a campaign has no digest.
 //!
 //! An inode's change time cannot be set back, so a file that last changed before the campaign began is the one that it
 //! read. That needs the true time of the beginning: a copied or merged directory is younger than its results, and an
@@ -20,6 +20,18 @@ const COPY_MICROS_PER_BYTE: u64 = 1;
 /// Returns whether the files, and the entries of the listed directories, are as when the campaign in `dir` began.
 pub(super) fn are_unchanged(dir: &Path, files: &[&str], listed: &BTreeSet<PathBuf>) -> bool {
     compare(dir, files, listed).unwrap_or(false)
+}
+
+/// Returns the files that were written after the campaign in `dir` began, in a directory that existed by then. A fresh
+/// checkout has new directories too, so its times show no edit.
+pub(super) fn edited<'a>(dir: &Path, files: &[&'a str]) -> Vec<&'a str> {
+    let Some((began, device)) = beginning(dir) else { return Vec::new() };
+    let is_edited = |file: &str| {
+        let path = Path::new(file).canonicalize().ok()?;
+        let (found, directory) = (path.metadata().ok()?, path.parent()?.metadata().ok()?);
+        Some(found.is_file() && found.dev() == device && modified(&found)? > began && created(&directory)? <= began)
+    };
+    files.iter().copied().filter(|file| is_edited(file) == Some(true)).collect()
 }
 
 fn compare(dir: &Path, files: &[&str], listed: &BTreeSet<PathBuf>) -> Option<bool> {
@@ -58,7 +70,7 @@ fn beginning(dir: &Path) -> Option<(Duration, u64)> {
 
     // A campaign opens its results, stores its scenario and its command, and adds results for some time. A copy writes
     // one file after the other, and a merge stores the command last.
-    let opened = results.created().ok()?.duration_since(UNIX_EPOCH).ok()?;
+    let opened = created(&results)?;
     let copy_time = COPY_TIME + Duration::from_micros(results.len() * COPY_MICROS_PER_BYTE);
     let has_run_here = opened <= began && began.max(modified(&command)?) + copy_time <= modified(&results)?;
     // A merge may run failed seeds again afterwards.
@@ -67,6 +79,10 @@ fn beginning(dir: &Path) -> Option<(Duration, u64)> {
     let directory = dir.metadata().ok()?;
     let is_in_place = changed(&directory)? == modified(&directory)?;
     (has_run_here && has_no_reruns && is_in_place).then_some((began, spec.dev()))
+}
+
+fn created(file: &Metadata) -> Option<Duration> {
+    file.created().ok()?.duration_since(UNIX_EPOCH).ok()
 }
 
 fn modified(file: &Metadata) -> Option<Duration> {

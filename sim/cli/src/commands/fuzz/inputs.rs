@@ -22,6 +22,10 @@ const FILE: &str = "inputs.json";
 pub(crate) struct Inputs {
     /// The SHA-256 of each file and stream by its name; `None` for a file that changed while it was in use.
     sha256: BTreeMap<String, Option<String>>,
+    /// Whether the digests date from a resumption without proof that the files were those of the campaign. They then
+    /// show later edits, but never that the files are unchanged.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_unverified: bool,
 }
 
 impl Inputs {
@@ -35,7 +39,7 @@ impl Inputs {
         for (path, bytes) in &reads.streams {
             sha256.insert(name(path), Some(hash(bytes)));
         }
-        Self { sha256 }
+        Self { sha256, is_unverified: false }
     }
 
     /// Reads the digests from an output directory; `None` if the build that wrote it stored none.

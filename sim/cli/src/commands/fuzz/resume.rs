@@ -12,7 +12,7 @@ use faultline_import::escape_controls;
 use faultline_report::diff;
 use faultline_report::recording::builds;
 use faultline_report::text::command::quoted;
-use faultline_scenario::extras::{kafka_code, set_supervision};
+use faultline_scenario::extras::{kafka_code, set_supervision, supervision};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::supervisor::Supervision;
 use faultline_scenario::swarm::Configuration;
@@ -60,11 +60,13 @@ impl Request {
         invocation: &Invocation,
     ) -> Result<(), Failure> {
         let Some(directory) = directory else { return Ok(()) };
-        let inputs = Inputs::current();
-        self.inputs = Some(inputs.clone());
+        let inputs = self.inputs.insert(Inputs::current());
         if !directory.is_dir() {
             return Ok(());
         }
+        let digests = Inputs::load(directory)?;
+        inputs.is_unverified = digests.as_ref().is_some_and(|digests| digests.is_unverified);
+        let mut inputs = inputs.clone();
         let Some(stored) = self.stored_with_other_scenario(directory)? else { return Ok(()) };
         let old = stored.base().map_err(Failure::Input)?;
         let new = self.spec.base().map_err(Failure::Input)?;
@@ -77,6 +79,7 @@ impl Request {
         let has_files = cluster.has_files(invocation) || !cluster.cluster.is_empty();
         let has_own_base = cluster.onto.on.as_deref().is_some_and(|name| library::find(name).is_err());
         let is_built_in = !has_files && !has_own_base && named.is_none_or(|name| library::find(name).is_ok());
+        let mut caveat = "";
         let compared_with = if is_built_in {
             // The command may be missing or spelt differently, so also compare everything that flags can change.
             let has_no_overrides = builds::is_early_release(&stored.build) && !cluster.is_given(invocation);
@@ -94,11 +97,18 @@ impl Request {
             return Ok(());
         } else if are_unchanged(&inputs, directory)? {
             "this build's reading of the unchanged files".to_owned()
-        } else if !has_files || Inputs::load(directory)?.is_some() {
+        } else if !has_files || digests.is_some_and(|digests| !digests.is_unverified || digests != inputs) {
             return Ok(());
         } else if lacks_only_timers(&stored, &old, &new) {
+            // A file may be rewritten with the same contents. That can hide no new timer unless the files set one.
+            if sets_timers(&new) && !edited(&inputs, directory).is_empty() {
+                return Ok(());
+            }
+            inputs.is_unverified = true;
+            caveat = "; the timers in today's files are not being tested";
             "the files in the supervisor's timers, which its build did not import".to_owned()
         } else if named.is_none() && lacks_only_end_state(&old, &new) {
+            inputs.is_unverified = true;
             "this build's in the expected end state, which its build did not check".to_owned()
         } else {
             return Ok(());
@@ -107,7 +117,7 @@ impl Request {
         let differences = diff::changes(&old, &new);
         let differences = if is_built_in { differences.join("; ") } else { summarise(&differences) };
         let mut notice = format!(
-            "{} resumes with its stored scenario, which differs from {compared_with} ({differences})",
+            "{} resumes with its stored scenario, which differs from {compared_with} ({differences}){caveat}",
             directory.display()
         );
         if !is_built_in {
@@ -115,6 +125,7 @@ impl Request {
         }
         output::print_stderr(&notice);
         self.notice = Some(notice);
+        self.inputs = Some(inputs);
         self.spec.scenario = own::with_unread_of(&stored, &self.spec);
         Ok(())
     }
@@ -142,8 +153,22 @@ impl Request {
         if stored.build == self.spec.build {
             return Ok(error.to_string());
         }
-        let changes =
-            diff::changes(&stored.base().map_err(Failure::Input)?, &self.spec.base().map_err(Failure::Input)?);
+        let (old, new) = (stored.base().map_err(Failure::Input)?, self.spec.base().map_err(Failure::Input)?);
+        let mut changes = diff::changes(&old, &new);
+        if imported_no_timers(&stored) {
+            // The timers differ for every such campaign, and would bury what the user has changed.
+            let own = diff::changes(&old, &without_timers(&new));
+            changes.retain(|change| !own.contains(change));
+            if !changes.is_empty() {
+                changes.insert(0, "its build did not import the supervisor's timers, so these differ too:".to_owned());
+            }
+            changes.splice(..0, own);
+        }
+        let written = self.inputs.as_ref().map(|inputs| edited(inputs, directory)).unwrap_or_default();
+        if !written.is_empty() {
+            changes.insert(0, format!("modified since it began: {}", escape_controls(&first_few(&written))));
+        }
+
         let mut command = match export_scenario(&stored, directory, Vec::new())? {
             Repeat::Campaign { again, .. } => again,
             Repeat::Run(again) => again.as_command("survey"),
@@ -167,7 +192,7 @@ fn are_unchanged(current: &Inputs, directory: &Path) -> Result<bool, Failure> {
     if *current == Inputs::default() {
         return Ok(false);
     }
-    if !stored.changed_in(current).is_empty() {
+    if stored.is_unverified || !stored.changed_in(current).is_empty() {
         return Ok(false);
     }
     // Earlier releases stored no digests, and this build may read a file that the campaign's build did not.
@@ -179,12 +204,37 @@ fn are_unchanged(current: &Inputs, directory: &Path) -> Result<bool, Failure> {
     Ok(unknown.is_empty())
 }
 
+/// Returns the inputs whose times show that they were written after the campaign in `directory` began.
+fn edited<'a>(current: &'a Inputs, directory: &Path) -> Vec<&'a str> {
+    #[cfg(unix)]
+    return super::file_times::edited(directory, &current.missing_from(&Inputs::default()));
+    #[cfg(not(unix))]
+    Vec::new()
+}
+
+/// Returns whether the files set any timer, as opposed to leaving all at their platform's defaults.
+fn sets_timers(scenario: &Scenario) -> bool {
+    scenario.cluster_ids().any(|id| {
+        let cluster = scenario.seen_from(id).cluster;
+        let Some(all) = supervision(&cluster.kafka) else { return false };
+        let timers = all.brokers.iter().chain(&all.controllers).chain(all.nodes.values());
+        // An import records the place of each timer that a file sets, under a key such as `grace.at`.
+        timers.flat_map(|timers| timers.keys.keys()).any(|key| key.split('.').next_back() == Some("at"))
+    })
+}
+
 /// Returns whether the files still give the stored scenario in everything that its release could import. That release
 /// would resume it too, and would have run the same cases whatever the timers were.
 fn lacks_only_timers(stored: &Spec, old: &Scenario, new: &Scenario) -> bool {
-    let without_timers =
-        new.in_each_cluster(|cluster| set_supervision(&mut cluster.cluster.kafka, Supervision::default()));
-    WITHOUT_TIMERS.iter().any(|commit| stored.build.contains(&format!("({commit}"))) && is_same(old, without_timers)
+    imported_no_timers(stored) && is_same(old, without_timers(new))
+}
+
+fn imported_no_timers(stored: &Spec) -> bool {
+    WITHOUT_TIMERS.iter().any(|commit| stored.build.contains(&format!("({commit}")))
+}
+
+fn without_timers(scenario: &Scenario) -> Scenario {
+    scenario.in_each_cluster(|cluster| set_supervision(&mut cluster.cluster.kafka, Supervision::default()))
 }
 
 /// Returns whether `old` is the same import without its `at_end`, which release 5401bd1a dropped under `--fault` and
