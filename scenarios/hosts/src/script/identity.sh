@@ -134,6 +134,10 @@ foreign_problem() { # NAME PID
 # The kinds of evidence that a process is the successor. Each outweighs all weaker ones together.
 SAME_PROGRAM=1 SAME_ARGUMENTS=2 FROM_START=4
 
+is_proven() { # NAME PID: succeeds if it has the recorded command line, or the `start` command has started it
+    runs "$2" || return 1
+    [ "$(arguments "$2")" = "$(recorded "$1" arguments)" ] || descends_from "$2" "$(tagged "$1")"
+}
 successors() ( # NAME MINIMUM PID...: prints those with the most evidence, if that reaches the minimum
     process=$1 highest=$2 best=
     shift 2

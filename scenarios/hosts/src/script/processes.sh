@@ -17,7 +17,7 @@ SETTLE=${FAULTLINE_SETTLE:-10} # seconds for which a process must run to count a
 has_files() { [ -n "$(ls "$DIR/$1" 2>/dev/null)" ]; }
 mark() { mkdir -p "$DIR/${1%/*}" && : >"$DIR/$1"; }
 is_held_down() { has_files "down/$1" || [ -e "$DIR/stopping/$1" ]; }
-is_starting() { [ -e "$DIR/started/$1" ] && is_down "$1"; }
+is_starting() { [ -e "$DIR/started/$1" ] && { is_down "$1" || is_unproven "$1"; }; }
 signal_unless_exited() { ! is_same_process "$1" || service "$1" signal "$2" || ! is_same_process "$1"; } # NAME SIGNAL
 
 down() { # STEP NAME SIGNAL
@@ -132,7 +132,7 @@ awaits_network() { # STEP: succeeds if the container is down until a restart, wh
     mark "network/$1" && { has_files down || has_files restart; } && gone
 }
 awaits_process() { # STEP NAME
-    { is_held_down "$2" || [ -e "$DIR/started/$2" ]; } && is_down "$2" && mark "deferred/$1"
+    { { is_held_down "$2" && is_down "$2"; } || is_starting "$2"; } && mark "deferred/$1"
 }
 retry_deferred() {
     for deferred in "$DIR"/deferred/*; do
@@ -167,7 +167,8 @@ process_problem() { # NAME: prints nothing if the process has been running for $
     if [ -n "$problem" ] && is_down "$1"; then
         say "$problem: check its log and its entry in the inventory, and $(service "$1" start_advice)"
     elif [ -n "$problem" ]; then
-        say "$problem. When it can be found again, verify it with \`sim bridge clean\`"
+        say "$problem. When it can be found again, verify it with \`sim bridge clean\`." \
+            "If it is not running, $(service "$1" start_advice)"
     elif ! { id=$(service "$1" pid) && born=$(start_time "$id"); }; then
         say "has just exited: check its log, and $(service "$1" start_advice)"
     elif is_foreign "$1" "$id"; then
@@ -192,6 +193,8 @@ verify() {
         [ ! -e "$DIR/abandoned/$process" ] || continue
         while problem=$(process_problem "$process") && [ -n "$problem" ]; do
             if service "$process" alive 2>/dev/null; then limit=$((SETTLE * 400)); else limit=$((SETTLE * 200)); fi
+            # No wait can show whose process that is.
+            if is_foreign "$process" "$(service "$process" pid 2>/dev/null)"; then limit=0; fi
             [ $(($(uptime_cs) - since)) -lt $limit ] || { fail "$process $problem"; unverified=1; break; }
             sleep 0.5
         done

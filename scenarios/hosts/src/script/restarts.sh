@@ -83,8 +83,11 @@ watch_restart() { # NAME
     fi
 }
 watch_running() { # NAME: continues `watch_restart`
-    # A pid file is certain at once. A command line may still be that of a start script.
-    if service "$1" has_pid_file; then record "$1" 2>/dev/null; fi
+    # The verification reports this process, however long it stays up.
+    if [ ! -e "$DIR/lease" ] && is_foreign "$1" "$current"; then forget_restart "$1"; return; fi
+
+    # A pid file with proof is certain at once. A command line may still be that of a start script.
+    if service "$1" has_pid_file && is_proven "$1" "$current"; then record "$1" 2>/dev/null; fi
 
     if [ "$phase" != up ] || has_files "still/$1"; then
         if [ "$phase" = exited ]; then starts=$((starts + 1)); fi # its own supervisor has started it
@@ -154,7 +157,13 @@ restarts() { # advances the restarts, and prints the new exits and a line for ea
     watch_restarts >/dev/null 2>&1
     report_exits
     for watched in "$DIR"/restart/*; do
-        if [ -e "$watched" ]; then say "waiting for ${watched##*/} to stay up for $STAY s"; fi
+        [ -e "$watched" ] || continue
+        watched=${watched##*/}
+        if is_unproven "$watched"; then
+            say "waiting for $watched until $RETRY s after the rollback: its pid file names an unidentified process"
+        else
+            say "waiting for $watched to stay up for $STAY s"
+        fi
     done
     check_abandoned
 }

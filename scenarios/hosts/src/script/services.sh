@@ -16,6 +16,11 @@
 #     can_count, count, uncount      for disk limits
 
 is_down() { service "$1" alive 2>/dev/null; [ $? = 1 ]; } # NAME: a failed look-up does not show that
+is_unproven() { # NAME: succeeds if the process in its pid file may be a stranger, or a script that is yet to become it
+    service "$1" has_pid_file || return 1
+    service "$1" alive 2>/dev/null
+    [ $? = 2 ]
+}
 absence() { # NAME: prints why it has no process, and nothing if it has one
     reason=$(service "$1" alive 2>&1)
     case $? in
@@ -141,7 +146,7 @@ start_unless_replaced() { # LOOK_UP ARGUMENT COMMAND
     if [ "$1" = by_command_line ]; then
         guesses=$(likeliest "$2")
     else
-        guesses=$(if [ -z "$(listed "$2")" ]; then twins; fi)
+        guesses=$(if ! is_proven "$name" "$(listed "$2")"; then twins; fi)
     fi
     for found in $guesses; do
         descends_from "$found" "$(tagged "$name")" || printf '%s ' "$found"
@@ -179,10 +184,19 @@ resume_unrecorded() ( # LOOK_UP ARGUMENT: the script of an earlier release recor
 
 by_pid_file() ( # FILE
     id=$(listed "$1")
-    if [ -n "$id" ] || ! load_record "$name"; then say "$id"; exit; fi
+    if ! load_record "$name"; then say "$id"; exit; fi
+    if [ -n "$id" ] && { ! runs "$id" || is_proven "$name" "$id"; }; then say "$id"; exit; fi
 
-    # The successor's file may have been removed. Starting the process again would then leave two.
+    # The successor's file may have been removed or overwritten. Starting the process again would then leave two.
     candidates=$(twins) || exit 2
+    if [ -z "$candidates" ] && runs "$id"; then
+        candidates=$(successors "$name" "$SAME_PROGRAM" "$id")
+        # It may be a supervisor's script that runs the program later, so this does not show that the process is down.
+        if [ -z "$candidates" ]; then
+            fail "the pid file $1 names process $id, which has another command line and is not from its \`start\` command"
+            exit 2
+        fi
+    fi
     # shellcheck disable=SC2086
     only_one $candidates
 )

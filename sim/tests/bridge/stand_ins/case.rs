@@ -22,6 +22,8 @@ pub(super) enum Start {
     Daemon,
     /// Starts a daemon without its own environment, as `su` and supervisors do.
     Detached,
+    /// Starts a detached script, which writes the pid file and only later becomes the server.
+    Wrapper,
 }
 
 impl Start {
@@ -31,6 +33,7 @@ impl Start {
             Self::Slow => "sleep 0.4; exec sh ./server",
             Self::Daemon => "setsid sh ./server &",
             Self::Detached => r#"env -i "PATH=$PATH" setsid sh ./server &"#,
+            Self::Wrapper => r#"env -i "PATH=$PATH" setsid sh ./wrapper 0.6 &"#,
         }
     }
 }
@@ -46,6 +49,12 @@ pub(super) enum Disturbance {
     Twin,
     RemovePidFile,
     EmptyPidFile,
+    /// The id of a new process of another program is written to the pid file.
+    OtherInPidFile,
+    /// The same with the server's program, and other arguments.
+    SameProgramInPidFile,
+    /// A supervisor replaces the killed server, through a script that outlasts the fault.
+    Supervisor,
     /// An unrelated process gets the id of the first server, if that has exited.
     ReusePid,
     /// Something else kills the first server.
@@ -65,6 +74,9 @@ impl Disturbance {
             Self::Twin => "twin",
             Self::RemovePidFile => "remove-pid-file",
             Self::EmptyPidFile => "empty-pid-file",
+            Self::OtherInPidFile => "other-in-pid-file",
+            Self::SameProgramInPidFile => "same-program-in-pid-file",
+            Self::Supervisor => "supervisor",
             Self::ReusePid => "reuse-pid",
             Self::Crash => "crash",
             Self::BreakStart => "break-start",
@@ -113,7 +125,7 @@ impl Case {
             "gc, pause: 300ms, period: 700ms",
         ];
         let mut random = Random::new(seed, Purpose::Schedule, named("stand-ins"));
-        let look_up = [LookUp::CommandLine, LookUp::PidFile, LookUp::Systemd][random.weighted(&[4, 3, 1])];
+        let look_up = [LookUp::CommandLine, LookUp::PidFile, LookUp::Systemd][random.weighted(&[4, 5, 1])];
         let start = *random.pick(&[Start::Foreground, Start::Slow, Start::Daemon, Start::Detached]);
 
         let mut faults = Vec::new();
@@ -125,7 +137,7 @@ impl Case {
         let steps = 2 * faults.len() as u64;
         let confusions: &[Disturbance] = match look_up {
             LookUp::CommandLine => &[Watcher, Watcher, SameProgram, Twin],
-            LookUp::PidFile => &[RemovePidFile, RemovePidFile, EmptyPidFile, ReusePid],
+            LookUp::PidFile => &[RemovePidFile, EmptyPidFile, ReusePid, OtherInPidFile, SameProgramInPidFile],
             LookUp::Systemd => &[BreakSystemd, Watcher],
         };
         let mut disturbances = Vec::new();
@@ -143,6 +155,11 @@ impl Case {
             case.disturbances.retain(|(_, disturbance)| !matches!(disturbance, Crash | BreakStart));
             case.start = Start::Daemon;
         }
+        // Only its pid file identifies a wrapper, so this one gets no other disturbance of that file.
+        let hides_wrapper = [RemovePidFile, EmptyPidFile, SameProgramInPidFile].into_iter().any(|it| case.has(it));
+        if look_up == LookUp::PidFile && !hides_wrapper && random.chance(1, 2) {
+            case.start = Start::Wrapper;
+        }
         case
     }
 
@@ -153,7 +170,8 @@ impl Case {
     /// Returns whether the bridge has all that it needs to restore the server by itself.
     pub(super) fn must_succeed(&self) -> bool {
         use Disturbance::*;
-        ![Twin, Crash, BreakStart, BreakSystemd, LoseControl].into_iter().any(|it| self.has(it))
+        let obstacles = [Twin, OtherInPidFile, SameProgramInPidFile, Crash, BreakStart, BreakSystemd, LoseControl];
+        !obstacles.into_iter().any(|it| self.has(it))
     }
 
     pub(super) fn scenario(&self) -> String {

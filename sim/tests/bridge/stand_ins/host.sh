@@ -6,6 +6,7 @@
 #     scenario.yaml, hosts.yaml
 #     disturbances    lines of `STEPS DISTURBANCE`: it happens when that many steps have begun or ended
 #     start           the server's start command
+#     wrapper         a script that becomes the server after some seconds
 #
 # Everything that it starts ends with it.
 [ $$ = 1 ] || { echo 'expected a PID namespace of its own' >&2; exit 1; }
@@ -37,6 +38,9 @@ disturb() {
         twin) look_alike java ./java 600 0.4711 ;;
         remove-pid-file) rm -f pid ;;
         empty-pid-file) : >pid ;;
+        other-in-pid-file) look_alike sleep sleep 900 && echo $! >pid ;;
+        same-program-in-pid-file) look_alike java ./java 900 0.4711 && echo $! >pid ;;
+        supervisor) setsid sh ./wrapper 3 >/dev/null & ;;
         reuse-pid)
             [ -z "$(state "$first")" ] || return 0
             await is_reaped "$first"

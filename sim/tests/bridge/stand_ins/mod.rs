@@ -1,4 +1,5 @@
-//! Generated plans on a stand-in server, while look-alike processes appear and its pid file disappears.
+//! Generated plans on a stand-in server, while look-alike processes appear and its pid file is lost or
+//! overwritten.
 //!
 //! Every run must end with the server restored, or else with status 2 and a command that restores it. No other process
 //! may get a signal. `PROPERTY_SEEDS=0..200` selects more seeds, and `BRIDGE_PROGRAM` another build of `sim`.
@@ -22,6 +23,8 @@ const AT_ONCE: usize = 4;
 
 /// Becomes the server. Like a JVM, it shares its program with other processes, and is known by a late argument.
 const SERVER: &str = "echo $$ >pid; export IS_SERVER=1; exec ./java 600 0.4711";
+/// Takes the pid file at once, and becomes the server after the given seconds.
+const WRAPPER: &str = r#"echo $$ >pid; sleep "$1"; exec sh ./server"#;
 /// Runs the remote command here.
 const SSH: &str = r#"for command; do :; done; exec sh -c "$command""#;
 /// Manages the server as a unit, unless the file `unavailable` exists.
@@ -57,6 +60,7 @@ fn write_files(case: &Case, dir: &Path) {
     write(dir, "hosts.yaml", case.inventory(dir));
     write(dir, "disturbances", case.disturbance_lines());
     write(dir, "server", SERVER);
+    write(dir, "wrapper", WRAPPER);
     write(dir, "start", format!("[ ! -e broken ] || exit 1\n{}", case.start.script()));
     std::fs::copy(find_program("sleep").expect("sleep is installed"), dir.join("java")).unwrap();
 
@@ -169,6 +173,26 @@ fn a_fault_is_undone_on_the_process_that_it_hit() {
     ];
     if can_run() {
         assert_eq!(check_all(cases.into_iter()), [("restored", 4)].into());
+    }
+}
+
+#[test]
+fn a_stranger_in_the_pid_file_is_no_successor() {
+    let cases = [
+        Case::during("kill", LookUp::PidFile, Disturbance::OtherInPidFile),
+        Case::during("stop, grace: 1s", LookUp::PidFile, Disturbance::SameProgramInPidFile),
+    ];
+    if can_run() {
+        assert_eq!(check_all(cases.into_iter()), [("status 2, and restored by the printed command", 2)].into());
+    }
+}
+
+#[test]
+fn a_wrapper_that_becomes_the_server_is_its_successor() {
+    let supervised = Case::during("kill", LookUp::PidFile, Disturbance::Supervisor);
+    let cases = [Case { start: Start::Wrapper, disturbances: Vec::new(), ..supervised.clone() }, supervised];
+    if can_run() {
+        assert_eq!(check_all(cases.into_iter()), [("restored", 2)].into());
     }
 }
 
