@@ -42,7 +42,7 @@ pub struct KnownBug {
 }
 
 impl KnownBug {
-    fn of(bug: Defect) -> Self {
+    pub(super) fn of(bug: Defect) -> Self {
         let fixed_in = Some(bug.facts().fixed_in).filter(|releases| *releases != "never").map(str::to_owned);
         Self { name: bug.word().to_owned(), ticket: bug.ticket().to_owned(), fixed_in }
     }

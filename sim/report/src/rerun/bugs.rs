@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use faultline_analysis::checks::checker::in_order;
-use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, Recorder, Symptom};
+use faultline_engine::kernel::waits::Inspecting;
 use faultline_invariants::Invariant;
 use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_run::guard::guard;
@@ -20,13 +21,15 @@ use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
 use super::budget::{Budget, Untested};
-use super::{allowance, stalls};
+use super::{allowance, harms};
 use crate::hosted::is_hosted;
 use crate::plan::Plan;
 use crate::result::RunResult;
 use crate::result::answer::Status;
 use crate::result::causes::as_advice;
+use crate::result::class::{self, Class, Classification};
 use crate::result::effects::violations::{self, suspects, unknown_cause};
+use crate::result::gates::as_typed;
 
 /// Violations this close to each other are one failure that several invariants detect.
 const SAME_FAILURE: Span = Span::from_secs(1);
@@ -37,12 +40,12 @@ const MODEL_SEEDS: u64 = 6;
 /// Size of the largest run whose report may spend the hundred or so reruns that forks take.
 const MAX_FORKED_EVENTS: u64 = Budget::THOROUGH.events / 100;
 
-/// Adds the known bugs behind the first violation, and behind an unexplained stall, to the result's causes, and removes
+/// Adds the known bugs behind the first violation, and behind each notable harm, to the result's causes, and removes
 /// a mechanism that reruns refute.
 pub fn attribute(plan: &Plan, finished: &Finished, result: &mut RunResult) {
     attribute_violation(plan, finished, result, &[]);
     if !is_hosted(&plan.scenario) {
-        stalls::attribute(plan, finished, result);
+        harms::attribute(plan, finished, result);
     }
 }
 
@@ -73,6 +76,14 @@ pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunRes
     let refuted = if is_refuted { explanation.map(|explanation| explanation.cause) } else { None };
 
     result.bugs.extend(found.iter().flat_map(|found| &found.culprits));
+    if let Some(found) = found.as_ref().ok().filter(|found| !found.culprits.is_empty()) {
+        let mut classification = inquiry.class(found);
+        if let Some(flag) = inquiry.still_missed(found, finished, result) {
+            classification.evidence += &format!(", though it still misses {}", as_typed(flag));
+        }
+        class::set(result, classification);
+    }
+
     let causes = &mut result.causes;
     causes.retain(|cause| {
         cause.explains != Symptom::Violation || cause.id != CauseId::Violation && Some(cause.id) != refuted
@@ -87,6 +98,11 @@ pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunRes
 /// Returns the cause of a violation of which only the plan is left. The result is `None` if this build's run does not
 /// violate `invariant` first.
 pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
+    Some(cause_and_class(plan, invariant)?.0)
+}
+
+/// Like [`cause`], with the class of the run.
+pub fn cause_and_class(plan: &Plan, invariant: &str) -> Option<(Cause, Classification)> {
     Invariant::named(invariant)?;
     if is_hosted(&plan.scenario) {
         return None;
@@ -96,8 +112,16 @@ pub fn cause(plan: &Plan, invariant: &str) -> Option<Cause> {
     let finished = budget.run(0, || plan.begin(), &mut |_: &Observed| {}).ok()?;
     let mut inquiry = Inquiry::new(plan, &finished).filter(|inquiry| inquiry.violation.law == invariant)?;
     let found = inquiry.search(None);
+    let class = match &found {
+        Ok(found) if found.culprits.is_empty() => {
+            Classification::not_established("no known bug explains the violation")
+        }
+        Ok(found) => inquiry.class(found),
+        Err(why) => Classification::not_established(format!("known bugs are untested, as {}", why.text())),
+    };
+
     let cause = inquiry.cause(found);
-    Some(if cause.id == CauseId::KnownDefect { cause } else { mechanism(plan).unwrap_or(cause) })
+    Some((if cause.id == CauseId::KnownDefect { cause } else { mechanism(plan).unwrap_or(cause) }, class))
 }
 
 /// Names the known bugs that may have made a run with Kafka's own code violate `invariant`.
@@ -190,6 +214,13 @@ struct Found {
     culprits: Vec<Defect>,
     /// The bugs that must be fixed together, if each of them suffices for the violation.
     together: Vec<Defect>,
+}
+
+impl Found {
+    /// Returns the bugs without which the violation disappears.
+    fn to_fix(&self) -> &[Defect] {
+        if self.together.is_empty() { &self.culprits } else { &self.together }
+    }
 }
 
 impl<'a> Inquiry<'a> {
@@ -335,6 +366,30 @@ impl<'a> Inquiry<'a> {
         } else {
             Fate::Changed
         })
+    }
+
+    /// Returns the class of a violation that has culprits.
+    fn class(&self, found: &Found) -> Classification {
+        let names = Vec::from_iter(found.to_fix().iter().map(|bug| bug.word())).join(" and ");
+        Classification::new(
+            Class::KafkaBug,
+            format!("with {names} fixed, a rerun does not violate {}", self.violation.law),
+        )
+    }
+
+    /// Returns a gate that the run misses even without the culprits.
+    fn still_missed(&mut self, found: &Found, finished: &Finished, result: &RunResult) -> Option<&'static str> {
+        // The figures of a run that stopped at its violation say nothing about the gates.
+        if result.missed_gates().is_empty() || finished.judgement.ended_early {
+            return None;
+        }
+
+        let mut recorder = Recorder::new(&self.plan.scenario).with_schedule(&self.plan.schedule);
+        let begin = || begin_without(self.plan, found.to_fix());
+        let rerun = self.budget.run(self.original.events, begin, &mut Inspecting(&mut recorder)).ok()?;
+        let mut fixed = RunResult::new(&self.plan.scenario, &rerun, recorder);
+        fixed.enforce(result.gates());
+        fixed.missed_gates().first().map(|(flag, _)| *flag)
     }
 
     fn cause(&self, found: Result<Found, Untested>) -> Cause {

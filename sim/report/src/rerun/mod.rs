@@ -1,9 +1,9 @@
-//! Attributes a failure to known bugs by running it again without them.
+//! Attributes a failure or a harm to known bugs by running it again without them.
 
 pub mod allowance;
 pub mod budget;
 pub mod bugs;
 mod forks;
-mod stalls;
+pub mod harms;
 
 pub use budget::Budget;

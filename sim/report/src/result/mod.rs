@@ -12,6 +12,7 @@
 
 pub mod answer;
 pub mod causes;
+pub mod class;
 pub mod effects;
 pub mod failover;
 pub mod failure;
@@ -52,6 +53,7 @@ use faultline_types::defect::Defect;
 use faultline_types::time::Span;
 
 use self::answer::{Metrics, NamedCause, Status, not_simulated};
+use self::class::Classification;
 use self::effects::transactions::TransactionMetrics;
 use self::effects::{applications, violations};
 use self::failover::Failover;
@@ -66,6 +68,7 @@ use self::stated::StatedLimit;
 use self::verdict::{Evidence, Verdict};
 use crate::hosted::Code;
 use crate::rerun::allowance::KnownBug;
+use crate::rerun::harms::BugHarm;
 
 /// The measurements of a run, its findings, their causes, and the verdict.
 #[derive(Clone, Debug)]
@@ -74,7 +77,7 @@ pub struct RunResult {
     pub causes: Vec<Cause>,
     /// Causes of short stalls and delays.
     pub minor_causes: Vec<Cause>,
-    /// The known bugs that reruns have tied to a violation or a stall.
+    /// The known bugs that reruns have tied to a violation or a harm.
     pub bugs: Vec<Defect>,
     /// The fixes that reruns have tested, one paragraph each.
     pub fixes: Vec<String>,
@@ -110,6 +113,10 @@ pub struct RunResult {
     pub(crate) sizes: SizeReport,
     /// The paths, conditions and faults of the causes.
     pub(crate) table: CauseTable,
+    /// The harms that reruns have tied to known bugs.
+    pub(crate) bug_harms: Vec<BugHarm>,
+    /// The class of a run that fails its command, once reruns have examined it.
+    class: Option<Classification>,
     /// The line under `Fix` in the first block, once the adviser has run.
     pub(crate) first_fix: Option<String>,
     /// The denied findings, which the scenario checks as expectations.
@@ -228,6 +235,8 @@ impl RunResult {
             topics: TopicNames::default(),
             guests,
             table: CauseTable::default(),
+            bug_harms: Vec::new(),
+            class: None,
             first_fix: None,
             denied: Vec::new(),
             unexpected: None,

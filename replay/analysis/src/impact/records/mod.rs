@@ -81,6 +81,8 @@ pub struct RecordLedger {
     parts: Vec<(ClusterId, Part)>,
     origin: Origin,
     passed: ChunkedMap<(Application, ClusterId, TopicPartition), Passed>,
+    /// The time of an application's first commit for each partition of each cluster.
+    first_commits: ChunkedMap<(Application, ClusterId, TopicPartition), Instant>,
     /// Each start of a consumer.
     starts: Vec<(ProcessId, Instant)>,
     /// Time of the first failback.
@@ -142,6 +144,7 @@ impl RecordLedger {
             parts: deployment.processes.iter().map(|process| (process.cluster, part(&process.kind))).collect(),
             origin: if scenario.mirrors.iter().any(Mirror::keeps_names) { Origin::Value } else { Origin::Topic },
             passed: ChunkedMap::new(),
+            first_commits: ChunkedMap::new(),
             starts: Vec::new(),
             failback: Instant::MAX,
             uncommitted: ChunkedMap::new(),
@@ -201,6 +204,12 @@ impl RecordLedger {
     fn observe_consumer(&mut self, seen: &Observed, cluster: ClusterId) {
         match &seen.what {
             Observation::Up => self.starts.push((seen.process, seen.at)),
+            Observation::CommitOk { offsets, .. } => {
+                let application = self.applications.of(seen.process);
+                for &(partition, _) in offsets.iter() {
+                    self.first_commits.entry((application, cluster, partition)).or_insert(seen.at);
+                }
+            }
             Observation::FetchCommitted { offsets, .. } => {
                 for &(partition, offset) in offsets.iter() {
                     if let Some(offset) = offset {

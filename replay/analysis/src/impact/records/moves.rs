@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::standby;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
 use super::applications::Application;
-use super::{Arrival, Passed, RecordId, RecordLedger, resumption};
+use super::resumption::{self, Resumption};
+use super::{Arrival, Delivery, Passed, RecordId, RecordLedger};
 use crate::checks::losses::Losses;
 use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
@@ -30,7 +31,7 @@ pub struct Move {
     pub reread: u64,
     /// Records of the cluster that it left that it never read, and that never reached the new one.
     pub unmirrored: u64,
-    /// A sentence that names the settings that decided where it resumed.
+    /// A sentence on where it resumed, with the settings that decided it if the measurements bear them out.
     pub settings: String,
 }
 
@@ -92,14 +93,13 @@ impl RecordLedger {
 
         let mut counted = BTreeSet::new();
         for stay in &stays {
-            let mut moved = self.describe(stay);
-            for delivery in &repeated {
+            let is_of_stay = |delivery: &&Delivery| {
                 let place = (self.applications.of(delivery.consumer), self.cluster_of(delivery.consumer));
-                if place == (stay.application, stay.cluster) && delivery.at >= stay.since {
-                    moved.reread += 1;
-                    account.reread += u64::from(!delivery.is_rewound);
-                }
-            }
+                place == (stay.application, stay.cluster) && delivery.at >= stay.since
+            };
+            let reread = Vec::from_iter(repeated.iter().filter(is_of_stay));
+            account.reread += reread.iter().filter(|delivery| !delivery.is_rewound).count() as u64;
+            let mut moved = self.describe(stay, &reread);
 
             let mut skips: BTreeMap<TopicPartition, Skip> = BTreeMap::new();
             for (record, copies) in &copies {
@@ -159,23 +159,66 @@ impl RecordLedger {
         stays
     }
 
-    fn describe(&self, stay: &Stay<'_>) -> Move {
-        let own = self
-            .passed
-            .iter()
-            .filter(|((application, cluster, _), _)| (*application, *cluster) == (stay.application, stay.cluster));
-        let was_out_of_range = own.clone().any(|(_, passed)| passed.was_out_of_range && passed.since >= stay.since);
-        let resets = own.filter(|(_, passed)| !passed.was_committed && passed.since >= stay.since);
-        let topics = Vec::from_iter(resets.map(|((.., partition), _)| partition.topic));
+    fn describe(&self, stay: &Stay<'_>, reread: &[&Delivery]) -> Move {
+        let left = self.last_activity_elsewhere(stay);
+        let mut resumption = Resumption { reread_ages: self.ages(stay, reread, left), ..Resumption::default() };
+        for (&(application, cluster, partition), passed) in self.passed.iter() {
+            if (application, cluster) != (stay.application, stay.cluster) {
+                continue;
+            }
+
+            resumption.partitions += 1;
+            if passed.since >= stay.since {
+                resumption.was_out_of_range |= passed.was_out_of_range;
+                if !passed.was_committed {
+                    let first_commit = self.first_commit_elsewhere(stay, partition);
+                    resumption.resets.push((partition.topic, first_commit.map(|at| left - at.min(left))));
+                }
+            }
+        }
+
         Move {
             reader: stay.reader(),
             cluster: stay.cluster,
             is_failback: stay.cluster == stay.home,
             skipped: 0,
-            reread: 0,
+            reread: reread.len() as u64,
             unmirrored: 0,
-            settings: resumption::explain(stay.consumer, &topics, was_out_of_range, stay.state),
+            settings: resumption::explain(stay.consumer, &resumption, stay.state),
         }
+    }
+
+    /// Returns the last time before a move at which another cluster served a client. No offset can be synced from a cluster
+    /// that is gone.
+    fn last_activity_elsewhere(&self, stay: &Stay<'_>) -> Instant {
+        let writes = self.arrivals.iter().map(|arrival| (arrival.cluster, arrival.at));
+        let reads = self.deliveries.iter().map(|delivery| (self.cluster_of(delivery.consumer), delivery.at));
+        let before = writes.chain(reads).filter(|&(cluster, at)| cluster != stay.cluster && at <= stay.since);
+        before.map(|(_, at)| at).max().unwrap_or(stay.since)
+    }
+
+    /// Returns the time at which an application first committed an offset of a partition's counterpart in another cluster.
+    fn first_commit_elsewhere(&self, stay: &Stay<'_>, partition: TopicPartition) -> Option<Instant> {
+        let original = TopicPartition { topic: partition.topic.original(), ..partition };
+        let others =
+            BTreeSet::from_iter(self.parts.iter().map(|(cluster, _)| *cluster).filter(|id| *id != stay.cluster));
+        others
+            .into_iter()
+            .filter_map(|cluster| self.first_commits.get(&(stay.application, cluster, original)))
+            .min()
+            .copied()
+    }
+
+    /// Returns, for each record that was read again, how long before `left` the application had first read it.
+    fn ages(&self, stay: &Stay<'_>, reread: &[&Delivery], left: Instant) -> Vec<Span> {
+        let mut pending = BTreeSet::from_iter(reread.iter().map(|delivery| delivery.record));
+        let mut ages = Vec::new();
+        for delivery in &self.deliveries {
+            if self.applications.of(delivery.consumer) == stay.application && pending.remove(&delivery.record) {
+                ages.push(left - delivery.at.min(left));
+            }
+        }
+        ages
     }
 
     /// Returns whether a record was meant for an application: a producer wrote it after the application's first position,

@@ -1,16 +1,35 @@
-//! Names the settings that decide where a consumer resumes in another cluster.
+//! Explains where a consumer resumes in another cluster.
+//!
+//! The mirror's intervals are named only if they account for what was measured.
 
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{Group, ProcessId, Topic};
 use faultline_types::kafka::config::OffsetReset;
 use faultline_types::kafka::connect::{ConnectConfig, MirrorMode};
 use faultline_types::options::OptionValue;
+use faultline_types::time::Span;
 
 use crate::impact::state::State;
+use crate::timeline::{about, grouped, many};
 
-/// Returns one or two sentences. `reset` has the topics for which the consumer found no committed offset, and `state` is
-/// that of its cluster.
-pub(super) fn explain(consumer: ProcessId, reset: &[Topic], was_out_of_range: bool, state: &State) -> String {
+/// Allowance for the group's own commit interval, and for the requests of a round of checkpoints.
+const SLACK: Span = Span::from_secs(10);
+
+/// The positions at which an application resumed. Ages count back from the last activity of the cluster that it left.
+#[derive(Debug, Default)]
+pub(super) struct Resumption {
+    /// Number of partitions that it reads.
+    pub(super) partitions: u64,
+    /// The topic of each partition without a committed offset, and the age of the group's first commit for its original.
+    pub(super) resets: Vec<(Topic, Option<Span>)>,
+    /// Whether the log did not have a committed offset.
+    pub(super) was_out_of_range: bool,
+    /// The age of the first delivery of each record that it read again.
+    pub(super) reread_ages: Vec<Span>,
+}
+
+/// Returns up to three sentences. `state` is that of the consumer's cluster.
+pub(super) fn explain(consumer: ProcessId, resumption: &Resumption, state: &State) -> String {
     let Some(ProcessKind::Consumer { group, config, .. }) = state.deployment.process(consumer).map(|it| &it.kind)
     else {
         unreachable!("only consumers have positions")
@@ -21,7 +40,7 @@ pub(super) fn explain(consumer: ProcessId, reset: &[Topic], was_out_of_range: bo
             "A consumer without a group has no offsets to translate, so {policy} applied. `--set group.id=NAME` gives it one."
         );
     };
-    if was_out_of_range {
+    if resumption.was_out_of_range {
         return format!("An offset of group {group} was outside the log, so {policy} applied.");
     }
     let scenario = &state.scenario;
@@ -30,12 +49,10 @@ pub(super) fn explain(consumer: ProcessId, reset: &[Topic], was_out_of_range: bo
     };
 
     let connect = &mirror.config.connect;
-    let intervals = format!(
-        "emit.checkpoints.interval.seconds={}, sync.group.offsets.interval.seconds={}",
-        connect.emit_checkpoints_interval_seconds, connect.sync_group_offsets_interval_seconds
-    );
-    let has_reset_copy = reset.iter().any(|topic| mirror.keeps_names() || topic.source().is_some());
-    match (obstacle(connect, group), has_reset_copy) {
+    let (intervals, round) = round(connect, !scenario.workload.stands_by);
+    let of_copies = resumption.resets.iter().filter(|(topic, _)| mirror.keeps_names() || topic.source().is_some());
+    let commit_ages = Vec::from_iter(of_copies.map(|(_, age)| *age));
+    match (obstacle(connect, group), !commit_ages.is_empty()) {
         (Some(obstacle), true) => {
             format!("The offsets of group {group} are not synced ({obstacle}), so {policy} applied.")
         }
@@ -43,20 +60,35 @@ pub(super) fn explain(consumer: ProcessId, reset: &[Topic], was_out_of_range: bo
             format!("The offsets of group {group} are not synced ({obstacle}), so it resumed from its own last commit.")
         }
         (None, true) => {
-            format!("Some offsets of group {group} had not been synced yet ({intervals}), so {policy} applied.")
+            let partitions = many(commit_ages.len() as u64, "partition");
+            let missing = format!("Group {group} had no synced offset for {partitions}");
+            match commit_ages.iter().flatten().max() {
+                Some(&age) if age > round => {
+                    format!("{missing}, although the mirror had had {} to sync one, so {policy} applied.", about(age))
+                }
+                Some(_) => {
+                    format!("Some offsets of group {group} had not been synced yet ({intervals}), so {policy} applied.")
+                }
+                None => format!("{missing}, so {policy} applied."),
+            }
         }
         (None, false) => {
-            let mut text =
-                format!("Synced offsets trail the group ({intervals}, offset.lag.max={}", connect.offset_lag_max);
-            if !scenario.workload.stands_by {
-                // The mirror for the way back finds the group only once it has run at the standby.
-                text += &format!(", refresh.groups.interval.seconds={}", connect.refresh_groups_interval_seconds);
-            }
-            text += ").";
+            // An offset sync may lag by `offset.lag.max` records in each partition, however old they are.
+            let older = resumption.reread_ages.iter().filter(|age| **age > round).count() as u64;
+            let mut text = if older > (connect.offset_lag_max + 1).saturating_mul(resumption.partitions) {
+                format!(
+                    "Its synced offsets were older than the mirror's settings explain: it had read {} of those records over {} \
+                     earlier.",
+                    grouped(older),
+                    about(round)
+                )
+            } else {
+                format!("Synced offsets trail the group ({intervals}, offset.lag.max={}).", connect.offset_lag_max)
+            };
             if !scenario.workload.stands_by && !mirror.keeps_names() {
                 text += " Its offsets in remote topics are not translated back to the original topics.";
             }
-            if !reset.is_empty() && config.auto_offset_reset == OffsetReset::Latest {
+            if !resumption.resets.is_empty() && config.auto_offset_reset == OffsetReset::Latest {
                 let cluster = &scenario.cluster_name;
                 text += &format!(
                     " The topics that producers write in {cluster} have no synced offsets, so {policy} applied."
@@ -65,6 +97,19 @@ pub(super) fn explain(consumer: ProcessId, reset: &[Topic], was_out_of_range: bo
             text
         }
     }
+}
+
+/// Returns the intervals that pass between a commit and its sync at the target, as text and in sum.
+fn round(connect: &ConnectConfig, is_failback: bool) -> (String, Span) {
+    let (emit, sync) = (connect.emit_checkpoints_interval_seconds, connect.sync_group_offsets_interval_seconds);
+    let mut text = format!("emit.checkpoints.interval.seconds={emit}, sync.group.offsets.interval.seconds={sync}");
+    let mut seconds = u64::from(emit) + u64::from(sync);
+    if is_failback {
+        // The mirror for the way back finds the group only once it has run at the standby.
+        text += &format!(", refresh.groups.interval.seconds={}", connect.refresh_groups_interval_seconds);
+        seconds += u64::try_from(connect.refresh_groups_interval_seconds).unwrap_or(0);
+    }
+    (text, Span::from_secs(seconds) + SLACK)
 }
 
 /// Returns the setting that keeps a flow from committing a group's offsets at its target.

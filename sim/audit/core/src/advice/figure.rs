@@ -213,6 +213,11 @@ impl Shift {
         self.is_visible() && (self.fell_by_one_in(3) || meets_limit && self.fell_by_one_in(5))
     }
 
+    /// Returns whether the figure ended within the user's limit, or else within what is tolerated.
+    pub(super) fn meets_limit(&self) -> bool {
+        !self.is_open[1] && self.after <= self.stated_limit.unwrap_or(self.figure.tolerated())
+    }
+
     /// Returns whether the figure rose by a tenth, or beyond what is tolerated.
     pub(super) fn is_cost(&self) -> bool {
         if self.is_open == [false, true] {

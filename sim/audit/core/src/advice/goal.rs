@@ -53,6 +53,15 @@ impl Goal {
         self.limits.iter().filter(|(limited, _)| *limited == figure).map(|(_, limit)| *limit).min()
     }
 
+    /// Returns the longest outage with which the command passes, if the figure is an outage that has a limit.
+    pub(super) fn max_length(&self, figure: Figure) -> Option<Span> {
+        if !matches!(figure, Figure::WriteOutageNs | Figure::OutsideOutageNs | Figure::ReadOutageNs) {
+            return None;
+        }
+        let of_warning = if self.gates.limits.fail_on_degraded { Some(figure.tolerated()) } else { None };
+        self.stated(figure).into_iter().chain(of_warning).min().map(Span::from_ns)
+    }
+
     /// Returns the time within which a failover must complete, for the sake of a figure.
     pub(super) fn max_outage(&self, figure: Figure) -> Span {
         match (figure, self.stated(figure)) {

@@ -3,17 +3,23 @@
 //! `goal` says which figures must fall.
 //! `candidates` proposes changes for each cause. Those of the cluster are the [audit](crate)'s own repairs.
 //! `search` reruns them, and a fix is a change that helped with several seeds.
+//! `class` says whose fault a failed command is, from the servers that `tolerance` counts and the reruns of
+//! `experiments`, which try each `single` setting before they excuse the cluster.
 
 mod action;
 pub(crate) mod candidates;
+mod class;
 mod cluster;
+mod experiments;
 mod figure;
 mod goal;
 mod search;
 mod sequence;
 mod setting;
+mod single;
 mod sizes;
 mod throughput;
+mod tolerance;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,8 +30,10 @@ use faultline_report::hosted::is_hosted;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::{Budget, Untested};
 use faultline_report::rerun::bugs;
+use faultline_report::rerun::harms::{self, BugHarm};
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, Status};
 use faultline_report::result::causes::as_advice;
+use faultline_report::result::class::{self as stored_class, Classification};
 use faultline_report::result::{RunResult, set_first_fix};
 use faultline_report::text::command::quoted;
 use faultline_run::run::Finished;
@@ -33,6 +41,7 @@ use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
+use self::class::Singles;
 pub use self::cluster::{Server, with_server};
 use self::figure::{Figure, Shift};
 use self::search::search;
@@ -48,6 +57,11 @@ pub struct Fixes {
     lucky: u64,
     /// The edits of the changes that were not rerun.
     untested: Vec<(Untested, BTreeSet<String>)>,
+    /// The class of a run that fails its command.
+    class: Option<Classification>,
+    /// The result of trying single settings for the class.
+    singles: Option<Singles>,
+    class_reruns: u32,
 }
 
 /// A change that helped in a rerun.
@@ -71,8 +85,43 @@ struct Fix {
 }
 
 impl Fixes {
-    /// Reruns a run that did not pass with other settings. Each cause that has a fix gets its text.
+    /// Reruns a run that did not pass with other settings. Each cause that has a fix gets its text, and a run that
+    /// fails its command gets its class.
     pub fn find(plan: &Plan, finished: &Finished, result: &mut RunResult, budget: Budget) -> Self {
+        let mut fixes = Self::of_settings(plan, finished, result, budget);
+        if let Some(upgrade) = harms::of(result).iter().find(|harm| fixes.yield_to(harm, result)) {
+            let text = upgrade.fix.clone();
+            result.fixes.insert(0, text.clone());
+            set_first_fix(result, Some(text));
+        }
+
+        // The classes are about a Kafka cluster.
+        if !stored_class::is_needed(result) || !plan.scenario.has_cluster() {
+            return Self { class: None, ..fixes };
+        }
+        let class = stored_class::of(result).cloned().or(fixes.class.take()).unwrap_or_else(|| {
+            let reason = "a run with real clients, guests or Kafka's own code is not repeated with other settings";
+            Classification::not_established(reason)
+        });
+        if class.no_change.is_some() {
+            set_first_fix(result, class.no_change.clone());
+        }
+        stored_class::set(result, class.clone());
+        Self { class: Some(class), ..fixes }
+    }
+
+    /// Returns whether the fix for a known bug goes before the changes of settings.
+    fn yield_to(&self, harm: &BugHarm, result: &RunResult) -> bool {
+        let Some(first) = self.found.first() else { return harm.passes };
+        if stored_class::is_needed(result) {
+            return harm.passes && (harm.has_upgrade() || !first.unmet.is_empty());
+        }
+
+        let rank = |figure| Figure::ALL.iter().position(|other| Some(*other) == figure).unwrap_or(Figure::ALL.len());
+        harm.has_upgrade() && rank(Figure::measuring(harm.symptom)) <= rank(Some(first.gains[0].figure))
+    }
+
+    fn of_settings(plan: &Plan, finished: &Finished, result: &mut RunResult, budget: Budget) -> Self {
         if result.status() == Status::Pass {
             return Self::default();
         }
@@ -117,8 +166,11 @@ impl Fixes {
 
     /// States that the search found nothing.
     fn none_found(&self) -> String {
+        if let Some(Singles::NonePasses(count)) = self.singles {
+            return class::none_passes(count);
+        }
         match &self.notes()[..] {
-            [] => "None. The search has no change to try for this cause.".to_owned(),
+            [] => "None found. No setting is known to address this cause.".to_owned(),
             notes => format!("None found. {}", notes.join(" ")),
         }
     }
@@ -154,7 +206,8 @@ impl Fixes {
         self.found.iter().map(|fix| (instruction(&fix.change, &fix.scenario), fix.risks(), &fix.changed))
     }
 
-    /// Returns a `fix` line for each fix, and the `reruns` line if there was a change to try.
+    /// Returns a `fix` line for each fix, the `reruns` line if there was a change to try, and the `class` line of a
+    /// run that fails its command.
     pub fn json(&self) -> Vec<Value> {
         let untested: Vec<Value> =
             self.untested.iter().map(|(why, arguments)| json!({"set": arguments, "reason": why.text()})).collect();
@@ -163,11 +216,25 @@ impl Fixes {
         if self.reruns > 0 || !untested.is_empty() {
             lines.push(json!({"type": "reruns", "count": self.reruns, "untested": untested}));
         }
+        if let Some(Classification { class, evidence, no_change }) = &self.class {
+            lines.push(json!({
+                "type": "class",
+                "class": class,
+                "evidence": evidence,
+                "no_change": no_change,
+                "reruns": self.class_reruns,
+            }));
+        }
         lines
     }
 }
 
 impl Fix {
+    /// Returns whether the command passed with every seed that was tried, and that was more than one.
+    fn always_passes(&self) -> bool {
+        self.unmet.is_empty() && !self.is_marginal && self.other_seeds > 0
+    }
+
     /// Returns the `--set` arguments, if they make the whole change.
     fn arguments(&self) -> Option<Vec<String>> {
         let Change { settings, layout, throttle, sequence, action } = &self.change;

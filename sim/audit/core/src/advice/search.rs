@@ -8,13 +8,14 @@ use faultline_analysis::impact::{CauseId, Recorder};
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::{Budget, Untested};
-use faultline_report::result::RunResult;
+use faultline_report::result::{RunResult, class};
 use faultline_run::run::Finished;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::yaml::phrase;
 use faultline_scenario::{Scenario, Seeds};
 
 use super::candidates::{self, Candidate};
+use super::experiments::Classified;
 use super::figure::Figure;
 use super::goal::Goal;
 use super::setting::Change;
@@ -32,31 +33,31 @@ const COMPANIONS: [&str; 4] = ["heartbeat.interval.ms", "min.insync.replicas", "
 const OTHER_SEEDS: u64 = 2;
 
 /// A finished rerun.
-struct Rerun {
-    plan: Plan,
-    result: RunResult,
+pub(super) struct Rerun {
+    pub(super) plan: Plan,
+    pub(super) result: RunResult,
 }
 
 /// Changes with the result of applying them all.
 #[derive(Clone)]
-struct Trial {
+pub(super) struct Trial {
     parts: Vec<Candidate>,
-    rerun: Rc<Rerun>,
+    pub(super) rerun: Rc<Rerun>,
 }
 
 /// The original run, and the reruns made so far.
-struct Search<'a> {
-    plan: &'a Plan,
-    finished: &'a Finished,
-    result: &'a RunResult,
-    goal: Goal,
-    budget: Budget,
+pub(super) struct Search<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) finished: &'a Finished,
+    pub(super) result: &'a RunResult,
+    pub(super) goal: Goal,
+    pub(super) budget: Budget,
     /// The reruns by their edits.
     reruns: BTreeMap<BTreeSet<String>, Result<Rc<Rerun>, Untested>>,
 }
 
 /// Searches the changes with which the command passes. If there are none, or if it passes already, searches a fix for
-/// each figure that is too high.
+/// each figure that is too high. Then classifies a run that fails its command.
 pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budget: Budget) -> Fixes {
     let goal = Goal::new(&plan.scenario, *result.gates(), result.status());
     // The other figures end at a violation that stopped the run, so they cannot be compared.
@@ -104,12 +105,30 @@ pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budge
         }
     }
 
-    let untested = search.reruns.into_iter().filter_map(|(arguments, rerun)| Some((rerun.err()?, arguments))).collect();
-    Fixes { found, reruns: budget.runs - search.budget.runs, lucky, untested }
+    let mut fixes = Fixes { reruns: budget.runs - search.budget.runs, lucky, ..Fixes::default() };
+    for (edits, rerun) in &search.reruns {
+        if let Err(why) = rerun {
+            fixes.untested.push((*why, edits.clone()));
+        }
+    }
+
+    // A known bug has given the run its class already.
+    if class::is_needed(result) && class::of(result).is_none() {
+        let Classified { classification, singles } = search.classify(&targets, &mut found, budget);
+        (fixes.class, fixes.singles) = (Some(classification), singles);
+        fixes.class_reruns = budget.runs - search.budget.runs;
+    }
+    Fixes { found, ..fixes }
 }
 
 impl Search<'_> {
-    fn candidates(&self, figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec<Candidate> {
+    /// Continues with another budget, within which the changes that lacked one may be tested.
+    pub(super) fn renew(&mut self, budget: Budget) {
+        self.budget = budget;
+        self.reruns.retain(|_, rerun| !matches!(rerun, Err(Untested::Budget)));
+    }
+
+    pub(super) fn candidates(&self, figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec<Candidate> {
         candidates::of(figure, scenario, result, self.goal.max_outage(figure))
     }
 
@@ -303,14 +322,20 @@ impl Search<'_> {
 
     /// Applies changes, and runs the result once. `None` if it is invalid or stays untested.
     fn trial(&mut self, parts: Vec<Candidate>) -> Option<Trial> {
+        self.try_trial(parts).ok().flatten()
+    }
+
+    /// Like [`Self::trial`], with the reason why a valid change stays untested.
+    pub(super) fn try_trial(&mut self, parts: Vec<Candidate>) -> Result<Option<Trial>, Untested> {
         let change = joined(&parts);
         let edits = change.edits(&self.plan.scenario);
         if !self.reruns.contains_key(&edits) {
             // The candidates do not know every constraint between settings and versions.
-            let rerun = self.changed(&change)?.and_then(|plan| self.rerun(plan));
+            let Some(changed) = self.changed(&change) else { return Ok(None) };
+            let rerun = changed.and_then(|plan| self.rerun(plan));
             self.reruns.insert(edits.clone(), rerun.map(Rc::new));
         }
-        Some(Trial { parts, rerun: self.reruns[&edits].clone().ok()? })
+        Ok(Some(Trial { parts, rerun: self.reruns[&edits].clone()? }))
     }
 
     /// Returns the plan with a change; `None` if the result is invalid.
@@ -376,7 +401,7 @@ impl Search<'_> {
     }
 
     /// Runs a plan within the budget, and checks it against the gates.
-    fn rerun(&mut self, plan: Plan) -> Result<Rerun, Untested> {
+    pub(super) fn rerun(&mut self, plan: Plan) -> Result<Rerun, Untested> {
         let mut recorder = Recorder::new(&plan.scenario).with_schedule(&plan.schedule);
         let events = self.finished.outcome.events;
         let finished = self.budget.run(events, || plan.begin(), &mut Inspecting(&mut recorder))?;
@@ -386,7 +411,7 @@ impl Search<'_> {
     }
 
     /// Compares a trial with the original run. The fix is not yet confirmed with other seeds.
-    fn fix(&self, target: Figure, trial: &Trial) -> Fix {
+    pub(super) fn fix(&self, target: Figure, trial: &Trial) -> Fix {
         let shift = |figure: Figure| self.goal.shift(figure, self.result, &trial.rerun.result);
         let is_complete = !self.finished.judgement.ended_early;
 

@@ -61,6 +61,11 @@ impl Change {
         *self == Self::default()
     }
 
+    /// Returns whether it changes the cluster or its clients, and not only what an operator does.
+    pub(super) fn is_of_configuration(&self) -> bool {
+        self.sequence.is_none() && self.action.is_none()
+    }
+
     /// Returns one text for each edit, which identifies it.
     pub(super) fn edits(&self, scenario: &Scenario) -> BTreeSet<String> {
         let layout = self.layout.iter().map(|change| change.text(scenario));

@@ -1,0 +1,258 @@
+//! Decides whether a run that fails its command shows a weakness, a failure beyond the design, or a cut-off client.
+//!
+//! The evidence is the run's measured harm, the servers that failed at once, and reruns. Causes play no part.
+
+use faultline_analysis::impact::harm::ClientStall;
+use faultline_analysis::timeline::{about, many};
+use faultline_report::rerun::budget::Untested;
+use faultline_report::result::answer::MAX_PASSING_OUTAGE;
+use faultline_report::result::class::{Class, Classification};
+use faultline_report::result::{RunResult, harm};
+use faultline_scenario::deployment::Deployment;
+use faultline_types::time::{Instant, Span};
+
+use super::Fix;
+use super::figure::Figure;
+use super::goal::Goal;
+use super::tolerance::{Excess, Failures};
+
+/// The explanation of one figure that failed, before any setting is tried.
+pub(super) enum Reason {
+    /// More servers failed than the cluster tolerates.
+    Excess(Excess),
+    /// The client with the longest stall was cut off or down.
+    Client {
+        evidence: String,
+        /// Whether the clients that stayed connected met the limit.
+        others_pass: bool,
+    },
+    /// The run passes without the faults that only degrade a link, a disk or a CPU.
+    Degradation,
+    /// Enough servers were left.
+    Tolerable,
+}
+
+impl Reason {
+    /// Returns whether it clears the configuration, provided that no setting makes the run pass.
+    pub(super) fn is_excuse(&self) -> bool {
+        match self {
+            Self::Excess(excess) => excess.domain.is_none(),
+            Self::Client { .. } | Self::Degradation => true,
+            Self::Tolerable => false,
+        }
+    }
+}
+
+/// The result of trying single settings.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Singles {
+    /// One makes the run pass with five seeds.
+    OnePasses,
+    /// This many were tried in vain.
+    NonePasses(u64),
+    Untested(Untested),
+}
+
+/// The measurements of the original run.
+pub(super) struct Evidence<'a> {
+    pub(super) result: &'a RunResult,
+    pub(super) goal: &'a Goal,
+    pub(super) deployment: Deployment,
+    pub(super) failures: &'a Failures,
+}
+
+impl Evidence<'_> {
+    /// Explains the figures that failed. One without an excuse decides, since it needs a change whatever the others are.
+    pub(super) fn reason(&self, missed: &[Figure]) -> Reason {
+        let mut reasons = Vec::from_iter(missed.iter().map(|figure| self.reason_of(*figure)));
+        assert!(!reasons.is_empty(), "a figure has failed");
+
+        let needs_change = |reason: &Reason| matches!(reason, Reason::Client { others_pass: false, .. });
+        let decisive = reasons.iter().position(|reason| !reason.is_excuse());
+        reasons.swap_remove(decisive.or_else(|| reasons.iter().position(needs_change)).unwrap_or(0))
+    }
+
+    fn reason_of(&self, figure: Figure) -> Reason {
+        if !is_of_stalls(figure) {
+            // A moment without enough replicas can lose records, however short it is.
+            let excess = self.failures.excess_within(Instant::ZERO, Instant::MAX);
+            return excess.map_or(Reason::Tolerable, |(_, excess)| Reason::Excess(excess.clone()));
+        }
+
+        let stalls = self.stalls(figure);
+        let longest = stalls.iter().copied().max_by_key(|stall| stall.length);
+        let no_producer = if figure == Figure::ReadOutageNs { Span::ZERO } else { harm(self.result).no_producer };
+        let outage = longest.map_or(Span::ZERO, |stall| stall.length).max(no_producer);
+
+        // An outage that never ended exceeds every limit, and a count has no limit on time. Then a stall is harmless if it
+        // is much shorter than the longest.
+        let stated = self.goal.max_length(figure);
+        let limit = stated.filter(|limit| *limit < outage).unwrap_or_else(|| MAX_PASSING_OUTAGE.min(outage / 2));
+
+        // The stalls of connected clients are the cluster's own, so they are examined first.
+        let own = stalls.iter().copied().max_by_key(|stall| self.while_present(stall));
+        let own_length = own.map_or(Span::ZERO, |stall| self.while_present(stall));
+        if let Some(stall) = own.filter(|_| own_length > limit)
+            && let Some((length, excess)) = self.failures.excess_within(stall.from, stall.until)
+            && (length >= limit || own_length.saturating_sub(length) <= limit)
+        {
+            return Reason::Excess(excess.clone());
+        }
+
+        if no_producer > limit && no_producer == outage {
+            let evidence =
+                format!("no producer was running for {}, which no cluster can make up for", about(no_producer));
+            return Reason::Client { evidence, others_pass: false };
+        }
+        match longest {
+            // Either the client's absence alone exceeds the limit, or the rest of every stall meets it.
+            Some(stall)
+                if stall.length - self.while_present(stall) > limit || stall.length > limit && own_length <= limit =>
+            {
+                self.of_client(stall, own_length, stated)
+            }
+            _ => Reason::Tolerable,
+        }
+    }
+
+    /// Returns the stalls that make up a figure.
+    fn stalls(&self, figure: Figure) -> Vec<&ClientStall> {
+        let all = &harm(self.result).stalls;
+        let is_part = |stall: &&ClientStall| match figure {
+            Figure::NotRecovered => true,
+            Figure::ReadOutageNs => !stall.is_write(),
+            Figure::OutsideOutageNs => stall.is_write() && stall.outside > Span::ZERO,
+            _ => stall.is_write(),
+        };
+        let own = Vec::from_iter(all.iter().filter(is_part));
+        // The readers of an offline partition have no stall of their own.
+        if own.is_empty() && figure == Figure::ReadOutageNs { all.iter().collect() } else { own }
+    }
+
+    /// Returns the time of a stall in which its client was down or paused.
+    fn downtime(&self, stall: &ClientStall) -> Span {
+        let mut total = Span::ZERO;
+        for period in self.result.impact.client_downtime.iter().filter(|period| period.client == stall.client) {
+            let (from, until) = (period.from.max(stall.from), period.until.min(stall.until));
+            if from < until {
+                total += until - from;
+            }
+        }
+        total
+    }
+
+    /// Returns the time of a stall in which its client was running and connected.
+    fn while_present(&self, stall: &ClientStall) -> Span {
+        stall.while_connected().min(stall.length.saturating_sub(self.downtime(stall)))
+    }
+
+    /// Describes a stall of an absent client. `others` is the longest stall of a client while it was connected.
+    fn of_client(&self, stall: &ClientStall, others: Span, limit: Option<Span>) -> Reason {
+        let state = if self.downtime(stall) > stall.cut_off { "down or paused" } else { "cut off or reconnecting" };
+        let absent = about(stall.length - self.while_present(stall));
+        let mut evidence = format!(
+            "{} was {state} for {absent} of its stall of {}, and ",
+            self.deployment.name(stall.client),
+            about(stall.length)
+        );
+        if others == Span::ZERO {
+            evidence += "no connected client stalled";
+        } else {
+            evidence += &format!("connected clients stalled for up to {}", about(others));
+        }
+        if limit.is_some_and(|limit| others > limit) {
+            evidence += ", which misses the limit too";
+        }
+        Reason::Client { evidence, others_pass: limit.is_some_and(|limit| others <= limit) }
+    }
+}
+
+/// Returns whether a figure grows while clients wait.
+pub(super) fn is_of_stalls(figure: Figure) -> bool {
+    matches!(
+        figure,
+        Figure::NotRecovered
+            | Figure::WriteOutageNs
+            | Figure::OutsideOutageNs
+            | Figure::ReadOutageNs
+            | Figure::LsoStallNs
+            | Figure::FailedSends
+            | Figure::FailedTransactions
+            | Figure::FatalErrors
+            | Figure::LatencyP50Ns
+            | Figure::LatencyP99Ns
+            | Figure::UnavailablePpm
+    )
+}
+
+/// Returns the class that a tested change of the configuration proves: it passes, or meets one of the `missed` limits.
+pub(super) fn by_fix(found: &[Fix], missed: &[Figure]) -> Option<Classification> {
+    let mut changes = found.iter().filter(|fix| fix.change.is_of_configuration());
+    if let Some(fix) = changes.clone().find(|fix| fix.unmet.is_empty()) {
+        let seeds = if fix.is_marginal || fix.other_seeds == 0 {
+            "this seed".to_owned()
+        } else {
+            many(fix.other_seeds + 1, "seed")
+        };
+        return Some(Classification::new(
+            Class::Weakness,
+            format!("after a change of it, the same faults pass with {seeds}"),
+        ));
+    }
+
+    let gain =
+        changes.find_map(|fix| fix.gains.iter().find(|gain| missed.contains(&gain.figure) && gain.meets_limit()))?;
+    Some(Classification::new(Class::Weakness, format!("a change of it removes one of the failures ({})", gain.text())))
+}
+
+/// Returns the class that follows from the measured reason and the test of single settings.
+pub(super) fn by_reason(reason: Reason, singles: Singles, missed: &[Figure]) -> Classification {
+    const ONE_PASSES: &str = "one setting makes the same faults pass with 5 seeds";
+
+    let (class, evidence) = match &reason {
+        Reason::Excess(excess) => match &excess.domain {
+            Some(domain) => (Class::Weakness, format!("through the failure of {domain} alone, {}", excess.text())),
+            None => (Class::BeyondDesign, excess.text()),
+        },
+        Reason::Client { evidence, .. } => (Class::ClientCutOff, evidence.clone()),
+        Reason::Degradation => {
+            let evidence = "the run passes without the faults that only degrade a link, a disk or a CPU, from which Kafka \
+                            does not fail over";
+            (Class::BeyondDesign, evidence.to_owned())
+        }
+        Reason::Tolerable => {
+            (Class::Weakness, "no lack of voters or replicas explains the failure, and no cut-off client".to_owned())
+        }
+    };
+
+    let tried = match singles {
+        Singles::OnePasses if matches!(reason, Reason::Excess(_)) => {
+            return Classification::new(Class::Weakness, format!("{evidence}, but {ONE_PASSES}"));
+        }
+        Singles::OnePasses => return Classification::new(Class::Weakness, ONE_PASSES),
+        _ if !reason.is_excuse() => return Classification::new(class, evidence),
+        Singles::Untested(why) => {
+            let reason = format!("{evidence}, but a setting may help and is untested, as {}", why.text());
+            return Classification::not_established(reason);
+        }
+        Singles::NonePasses(count) => none_passes(count),
+    };
+
+    let no_change = match reason {
+        Reason::Excess(_) => {
+            Some(format!("Nothing needs changing, unless the cluster must survive such a failure. {tried}"))
+        }
+        Reason::Client { others_pass: true, .. } if missed == [Figure::WriteOutageNs] => Some(format!(
+            "Nothing needs changing in the cluster. {tried} To leave out such clients, use --max-outage-outside."
+        )),
+        Reason::Client { others_pass: true, .. } => Some(format!("Nothing needs changing in the cluster. {tried}")),
+        // The degraded part needs a repair, and so do the connected clients that miss the limit.
+        _ => None,
+    };
+    Classification { class: Some(class), evidence, no_change }
+}
+
+/// States that single settings were tried in vain.
+pub(super) fn none_passes(count: u64) -> String {
+    format!("No single setting makes this run pass ({count} tested).")
+}
