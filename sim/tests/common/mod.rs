@@ -69,6 +69,13 @@ pub(crate) fn parse_lines(text: &str) -> Vec<serde_json::Value> {
     text.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect()
 }
 
+/// Returns the data that an HTML report embeds.
+pub(crate) fn page_data(file: &Path) -> serde_json::Value {
+    let html = std::fs::read_to_string(file).expect("the page was written");
+    let (_, rest) = html.split_once("application/json\">").expect("the page has data");
+    serde_json::from_str(rest.split_once("</script>").expect("the element ends").0).expect("the data is JSON")
+}
+
 /// Returns the first JSON line of a type.
 #[track_caller]
 pub(crate) fn of_type<'a>(lines: &'a [serde_json::Value], kind: &str) -> &'a serde_json::Value {

@@ -12,6 +12,8 @@ use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
 use super::data::{LeaderInterval, PartitionLane, Period, seconds};
+use crate::story::track::whole_ms;
+use crate::travel::replica_set::ReplicaSet;
 
 /// Current and past leaders of a partition.
 #[derive(Clone, Debug, Default)]
@@ -29,7 +31,9 @@ struct Partition {
 /// Partitions of one cluster.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Partitions {
+    /// The partitions that have had a leader.
     all: BTreeMap<TopicPartition, Partition>,
+    states: BTreeMap<TopicPartition, ReplicaSet>,
     start: Instant,
     metadata: Metadata,
     topics: TopicNames,
@@ -42,38 +46,22 @@ impl Partitions {
     }
 
     pub(super) fn observe(&mut self, seen: &Observed, name: impl Fn(ProcessId) -> String) {
-        let at = seen.at;
+        // The state at a whole millisecond includes every event up to it, as in `sim replay --at`.
+        let at = whole_ms(seen.at);
         let who = seen.process;
         for change in self.metadata.observe(seen) {
             self.on_change(at, &change, &name);
         }
 
-        match &seen.what {
-            _ if self.metadata.is_obsolete(seen) => {}
-            Observation::LeaderBegin { partition, leader_epoch, .. } => {
-                let isr = self.all.get(partition).map(|known| known.isr.clone()).unwrap_or_default();
-                self.change(at, *partition, Some(who), *leader_epoch, isr, &name);
-            }
-            Observation::LeaderEnd { partition, leader_epoch } => {
-                if let Some(known) = self.all.get(partition)
-                    && known.leader == Some(who)
-                    && known.epoch == *leader_epoch
-                {
-                    let isr = known.isr.clone();
-                    self.change(at, *partition, None, *leader_epoch, isr, &name);
-                }
-            }
-            Observation::IsrLocal { partition, leader_epoch, isr, .. } => {
-                self.change(at, *partition, Some(who), *leader_epoch, isr.to_vec(), &name);
-            }
-            Observation::Down { .. } => {
-                let led = self.all.iter().filter(|(_, known)| known.leader == Some(who));
-                let led: Vec<_> = led.map(|(partition, known)| (*partition, known.epoch, known.isr.clone())).collect();
-                for (partition, epoch, isr) in led {
-                    self.change(at, partition, None, epoch, isr, &name);
-                }
-            }
-            _ => {}
+        let changed = match &seen.what {
+            // The lanes have no offsets.
+            Observation::Append { .. } | Observation::HighWatermark { .. } => return,
+            Observation::Down { .. } => Vec::from_iter(self.states.keys().copied()),
+            what => Vec::from_iter(ReplicaSet::partition_of(what)),
+        };
+        for partition in changed {
+            self.states.entry(partition).or_default().observe(who, &seen.what);
+            self.update(at, partition, &name);
         }
     }
 
@@ -91,27 +79,25 @@ impl Partitions {
             Change::TopicDeleted(topic) => {
                 for (_, known) in self.all.iter_mut().filter(|(partition, _)| partition.topic == *topic) {
                     known.end(at, self.start, name);
-                    *known = Partition { past: std::mem::take(&mut known.past), since: at, ..Partition::default() };
+                    (known.since, known.replicas) = (at, 0);
                 }
             }
             _ => {}
         }
     }
 
-    fn change(
-        &mut self,
-        at: Instant,
-        partition: TopicPartition,
-        leader: Option<ProcessId>,
-        epoch: i32,
-        isr: Vec<BrokerId>,
-        name: &impl Fn(ProcessId) -> String,
-    ) {
+    /// Begins a new interval if a partition's leader or ISR has changed.
+    fn update(&mut self, at: Instant, partition: TopicPartition, name: &impl Fn(ProcessId) -> String) {
+        let state = &self.states[&partition];
+        let (leader, epoch, isr) = (state.leader(), state.epoch, state.isr.to_vec());
+        if leader.is_none() && !self.all.contains_key(&partition) {
+            return;
+        }
+
         let start = self.start;
         let full = self.full_isr(partition);
         let known = self.all.entry(partition).or_insert_with(|| Partition { since: at, ..Partition::default() });
-        // A deposed leader keeps reporting its old epoch for a while.
-        if epoch < known.epoch || (leader, epoch, &isr) == (known.leader, known.epoch, &known.isr) {
+        if (leader, epoch, &isr) == (known.leader, known.epoch, &known.isr) {
             return;
         }
 
@@ -158,6 +144,10 @@ impl Partitions {
 
         let lane = |(partition, mut known): (TopicPartition, Partition)| {
             known.end(end, start, &name);
+            // A change in the last millisecond counts from after the end.
+            if let Some(last) = known.past.last_mut() {
+                last.to = last.to.min(seconds(end, start));
+            }
             let most = known.past.iter().map(|interval| interval.replicas).fold(known.replicas, usize::max);
             let replicas = u16::try_from(most).unwrap_or(u16::MAX);
             let stalls = stalled.remove(&partition).unwrap_or_default();

@@ -46,7 +46,8 @@ faultline.replicas = (run, partition) => {
       const [leo, hw] = states.valueAt(replica.offsets, at) ?? [0, 0];
       return { leo, hw, standing: states.valueAt(replica.standing, at) ?? null };
     });
-    const present = now.filter(({ standing }) => standing);
+    const members = now.filter(({ standing }) => standing);
+    const present = members.filter(({ standing }) => standing?.has_log);
 
     // The window holds every offset at which the replicas differ, and a little of what they share.
     const points = [...present.flatMap(({ leo, hw }) => [leo, hw]), ...exposures.flatMap(({ offsets }) => offsets), ...(mirrored === undefined ? [] : [mirrored])];
@@ -73,6 +74,7 @@ faultline.replicas = (run, partition) => {
       const leads = isDown ? null : standing?.leads ?? null;
       let [text, tone] = ["follower", ""];
       if (!standing) [text, tone] = ["no replica", "absent"];
+      else if (!standing.has_log) [text, tone] = [isDown ? "down, no log" : "no log", "absent"];
       else if (isDown) [text, tone] = ["down", "down"];
       else if (leads !== null) [text, tone] = leads < newest ? [`stale leader, e${leads}`, "grave"] : [`leader, epoch ${leads}`, "leading"];
       if (standing && state === "paused") text = leads === null ? "paused" : `paused leader, e${leads}`;
@@ -80,8 +82,8 @@ faultline.replicas = (run, partition) => {
       role.textContent = text;
       isr.textContent = !standing ? "" : standing.is_in_sync ? "in" : "out";
       isr.className = standing && !standing.is_in_sync ? "out" : "";
-      offsets.textContent = standing ? `${leo} / ${hw}` : "";
-      if (!standing) return log.replaceChildren();
+      offsets.textContent = standing?.has_log ? `${leo} / ${hw}` : "";
+      if (!standing?.has_log) return log.replaceChildren();
 
       const parts = standing.parts.map(([start, branch], next) => ({ start, branch, end: standing.parts[next + 1]?.[0] ?? leo }));
       const watermark = make("i", { title: `High watermark ${hw}` });
@@ -96,10 +98,10 @@ faultline.replicas = (run, partition) => {
         watermark);
     });
 
-    const inSync = present.filter(({ standing }) => standing?.is_in_sync).length;
+    const inSync = members.filter(({ standing }) => standing?.is_in_sync).length;
     const minIsr = states.valueAt(partition.min_isr, at);
     const hasLeader = rows.some(({ element }) => element.classList.contains("leading"));
-    summary.textContent = `${hasLeader ? "" : "no leader, last "}ISR ${inSync} of ${present.length}${minIsr === undefined ? "" : `, min ISR ${minIsr}`}`;
+    summary.textContent = `${hasLeader ? "" : "no leader, last "}ISR ${inSync} of ${members.length}${minIsr === undefined ? "" : `, min ISR ${minIsr}`}`;
     summary.className = hasLeader && inSync >= (minIsr ?? 0) ? "" : "grave";
 
     const [lost, atRisk] = [true, false].map((wanted) => exposures.filter(({ is_lost }) => is_lost === wanted).reduce((sum, one) => sum + one.records, 0));

@@ -30,6 +30,10 @@ pub(crate) struct PartitionHistory {
     pub(crate) acks: Track<Acks>,
     pub(super) expansions: Expansions,
     state: ReplicaSet,
+    /// The processes of the brokers in the ISR.
+    in_sync: BTreeSet<ProcessId>,
+    /// The brokers whose replacements have taken over their replicas.
+    replaced: BTreeSet<ProcessId>,
     /// The newest leader, with its epoch and with its log as of the last moment at which it led.
     newest: Option<(i32, ProcessId, Log)>,
     /// Whether that leader has gone down since.
@@ -42,7 +46,7 @@ pub(crate) struct PartitionHistory {
 #[derive(Debug, Default)]
 pub(crate) struct ReplicaHistory {
     pub(crate) offsets: Track<Offsets>,
-    /// `None` while the broker has no log of the partition.
+    /// `None` while the broker neither has a log of the partition nor is in its ISR.
     pub(crate) standing: Track<Option<Standing>>,
 }
 
@@ -52,6 +56,8 @@ pub(crate) struct Standing {
     /// The epoch in which it acts as leader.
     pub(crate) leads: Option<i32>,
     pub(crate) is_in_sync: bool,
+    /// A member of the ISR may have yet to learn of the partition, or may have deleted its log already.
+    pub(crate) has_log: bool,
     /// See [`Log::parts`].
     pub(crate) parts: Vec<(u64, usize)>,
 }
@@ -133,6 +139,7 @@ impl PartitionHistory {
             Observation::Truncate { to: end, .. }
             | Observation::LogLoaded { leo: end, .. }
             | Observation::LeaderBegin { leo: end, .. } => self.logs.replicas.entry(who).or_default().truncate(end),
+            Observation::LogCreated { .. } => self.logs.replicas.entry(who).or_default().truncate(0),
             Observation::LogStart { log_start, .. } => self.log_start = self.log_start.max(log_start),
             Observation::LogDeleted { .. } => self.on_deleted(who),
             Observation::Acknowledge { min_isr, .. } => return self.min_isr.set(at, min_isr),
@@ -143,7 +150,16 @@ impl PartitionHistory {
             _ => {}
         }
 
-        self.record(at, deployment);
+        if !matches!(
+            seen.what,
+            Observation::Append { .. }
+                | Observation::HighWatermark { .. }
+                | Observation::SendOk { .. }
+                | Observation::Down { .. }
+        ) {
+            self.update_members(who, deployment);
+        }
+        self.record(at);
     }
 
     /// Notes that the leader of a mirror's copy has appended a record.
@@ -209,7 +225,28 @@ impl PartitionHistory {
         }
     }
 
-    fn record(&mut self, at: Instant, deployment: &Deployment) {
+    /// Finds the processes behind the ISR's broker ids, in the cluster of `who`. A broker and its replacement share an id.
+    fn update_members(&mut self, who: ProcessId, deployment: &Deployment) {
+        let cluster = deployment.process(who).map(|process| process.cluster);
+        let mut brokers = BTreeMap::new();
+        let mut replacements = Vec::new();
+        for process in deployment.processes.iter().filter(|process| Some(process.cluster) == cluster) {
+            match process.kind {
+                ProcessKind::Broker { broker } => _ = brokers.insert(broker, process.id),
+                ProcessKind::Replacement { broker } if self.state.replicas.contains_key(&process.id) => {
+                    replacements.push((broker, process.id));
+                }
+                _ => {}
+            }
+        }
+
+        for (broker, replacement) in replacements {
+            self.replaced.extend(brokers.insert(broker, replacement));
+        }
+        self.in_sync = self.state.isr.iter().filter_map(|broker| brokers.get(broker).copied()).collect();
+    }
+
+    fn record(&mut self, at: Instant) {
         if let Some((&epoch, &leader)) = self.state.leaders.last_key_value()
             && self.newest.as_ref().is_none_or(|(newest, ..)| epoch >= *newest)
             && let Some(log) = self.logs.replicas.get(&leader)
@@ -217,22 +254,23 @@ impl PartitionHistory {
             self.newest = Some((epoch, leader, log.clone()));
         }
 
-        let isr = &self.state.isr;
-        let is_in_sync = |id| match deployment.process(id).map(|process| &process.kind) {
-            Some(ProcessKind::Broker { broker } | ProcessKind::Replacement { broker }) => isr.contains(broker),
-            _ => false,
-        };
+        let is_in_sync = |id| self.in_sync.contains(&id);
+        for id in &self.in_sync {
+            self.replicas.entry(*id).or_default();
+        }
         for (id, offsets) in &self.state.replicas {
             self.replicas.entry(*id).or_default().offsets.set(at, *offsets);
         }
         for (id, replica) in &mut self.replicas {
-            if !self.state.replicas.contains_key(id) {
+            let has_log = self.state.replicas.contains_key(id) && !self.replaced.contains(id);
+            if !has_log && !is_in_sync(*id) {
                 replica.standing.set(at, None);
                 continue;
             }
             let standing = Standing {
                 leads: self.state.epoch_of(*id),
                 is_in_sync: is_in_sync(*id),
+                has_log,
                 parts: self.logs.replicas.get(id).map(|log| log.parts.clone()).unwrap_or_default(),
             };
             replica.standing.set(at, Some(standing));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_scenario::deployment::Deployment;
-use faultline_types::id::{BrokerId, ClusterId, ProcessId, TopicPartition};
+use faultline_types::id::{BrokerId, ClusterId, ProcessId, TopicId, TopicPartition};
 use faultline_types::observation::Observation;
 
 /// The state of one partition.
@@ -16,9 +16,13 @@ pub(crate) struct ReplicaSet {
     pub(crate) leaders: BTreeMap<i32, ProcessId>,
     /// The ISR as the newest leader knows it.
     pub(crate) isr: Arc<[BrokerId]>,
-    isr_epoch: i32,
+    /// The newest epoch in which any broker has led.
+    pub(crate) epoch: i32,
     /// A replica that is down keeps its last offsets.
     pub(crate) replicas: BTreeMap<ProcessId, Offsets>,
+    /// The topic's newest incarnation, and that of each log that was created in the run.
+    topic_id: TopicId,
+    topic_ids: BTreeMap<ProcessId, TopicId>,
 }
 
 /// The offsets of one replica.
@@ -34,6 +38,7 @@ impl ReplicaSet {
         match *what {
             Observation::Append { partition, .. }
             | Observation::Truncate { partition, .. }
+            | Observation::LogCreated { partition, .. }
             | Observation::LogLoaded { partition, .. }
             | Observation::HighWatermark { partition, .. }
             | Observation::LeaderBegin { partition, .. }
@@ -52,25 +57,48 @@ impl ReplicaSet {
             }
             Observation::Truncate { to, .. } => self.replica(who).leo = to,
             Observation::LogLoaded { leo, high_watermark, .. } => *self.replica(who) = Offsets { leo, high_watermark },
+            // An idle follower reports nothing else.
+            Observation::LogCreated { topic_id, .. } => self.on_created(who, topic_id),
+            // The epochs of a deleted topic are not comparable with those of its next incarnation.
+            Observation::LeaderBegin { .. } | Observation::LeaderEnd { .. } | Observation::IsrLocal { .. }
+                if self.topic_ids.get(&who).is_some_and(|id| *id != self.topic_id) => {}
             Observation::HighWatermark { value, .. } => self.replica(who).high_watermark = value,
             Observation::LeaderBegin { leader_epoch, leo, .. } => {
                 self.replica(who).leo = leo;
                 self.leaders.insert(leader_epoch, who);
+                self.epoch = self.epoch.max(leader_epoch);
             }
             Observation::LeaderEnd { leader_epoch, .. } => _ = self.leaders.remove(&leader_epoch),
             Observation::Down { .. } => self.leaders.retain(|_, leader| *leader != who),
             Observation::LogDeleted { .. } => {
                 self.replicas.remove(&who);
+                self.topic_ids.remove(&who);
                 // A topic that is created again starts with epoch 0.
                 if self.replicas.is_empty() {
                     *self = Self::default();
                 }
             }
-            Observation::IsrLocal { leader_epoch, ref isr, .. } if leader_epoch >= self.isr_epoch => {
-                (self.isr_epoch, self.isr) = (leader_epoch, Arc::clone(isr));
+            Observation::IsrLocal { leader_epoch, ref isr, .. } if leader_epoch >= self.epoch => {
+                (self.epoch, self.isr) = (leader_epoch, Arc::clone(isr));
             }
             _ => {}
         }
+    }
+
+    fn on_created(&mut self, who: ProcessId, topic_id: TopicId) {
+        // A broker that is down or cut off keeps its log of the deleted topic, so the state has not been reset yet.
+        let is_known = topic_id == TopicId::FIRST || self.topic_ids.values().any(|id| *id == topic_id);
+        if !is_known && topic_id != self.topic_id {
+            self.leaders.clear();
+            (self.isr, self.epoch, self.topic_id) = (Arc::default(), 0, topic_id);
+        }
+        self.topic_ids.insert(who, topic_id);
+        self.replicas.insert(who, Offsets::default());
+    }
+
+    /// Returns the leader of the newest epoch, if it still acts.
+    pub(crate) fn leader(&self) -> Option<ProcessId> {
+        self.leaders.get(&self.epoch).copied()
     }
 
     /// Returns the newest epoch in which a broker acts as leader.

@@ -10,6 +10,7 @@ mod files;
 mod fix;
 mod gates;
 mod mirrors;
+mod partitions;
 mod phrases;
 mod probes;
 mod question;
