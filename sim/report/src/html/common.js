@@ -54,12 +54,22 @@ const faultline = (() => {
     const badges = badge ? [make("strong", { className: "badge", textContent: badge }), " "] : [];
     by("verdict").replaceChildren(make("p", { className: "headline" }, ...badges, make("span", {}, ...rich(headline))), ...details);
   };
+  /** Renders the lines below the headline of a text in the terminal's layout, where an indented line continues a row. */
+  const rowsOf = (block) => {
+    let label = "";
+    return block.trimEnd().split("\n").slice(1).map((line) => {
+      const [, own, text] = /^ {2}(\S.*?) {2,}(.*)$/s.exec(line) ?? [line, "", line.trim()];
+      label = own || (line.startsWith("   ") ? label : "");
+      if (!label) return make("p", {}, ...rich(text));
+      const className = `row ${label.toLowerCase().replaceAll(" ", "-")}`;
+      return make("p", { className }, make("b", { textContent: own ? `${own} ` : "" }), make("span", {}, ...rich(text)));
+    });
+  };
   /** Fills the page header from a verdict in plain text. */
   const head = ({ title, verdict, clean }) => {
-    const [first, ...rest] = verdict.trimEnd().split("\n");
+    const [first] = verdict.trimEnd().split("\n");
     const [, badge = "", headline] = /^(?:(PASS|DEGRADED|FAIL)\b:?\s*)?(.*)$/s.exec(first);
-    const details = rest.map((line) => make("p", {}, ...rich(line.trim())));
-    header(title, { tone: badge.toLowerCase() || (clean ? "pass" : "fail"), badge, headline, details });
+    header(title, { tone: badge.toLowerCase() || (clean ? "pass" : "fail"), badge, headline, details: rowsOf(verdict) });
   };
-  return { data: JSON.parse(by("data").textContent), by, make, svg, rich, colour, oneStop, commands, header, head };
+  return { data: JSON.parse(by("data").textContent), by, make, svg, rich, colour, oneStop, commands, rowsOf, header, head };
 })();

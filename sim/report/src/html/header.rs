@@ -14,8 +14,7 @@ use crate::hosted::{self, Code};
 use crate::plan::Plan;
 use crate::result::answer::Status;
 use crate::result::effects::applications;
-use crate::result::marks::Mark;
-use crate::result::scorecard::Scorecard;
+use crate::result::marks::{self, Mark};
 use crate::result::stated::StatedLimit;
 use crate::result::{Finding, RunResult};
 use crate::story::Outline;
@@ -33,8 +32,8 @@ pub struct Header {
     pub rows: Vec<Row>,
     /// The first line of `sim run` without its status: the worst effect, and the faults behind it.
     summary: String,
-    /// The main cause, in paragraphs.
-    why: Vec<String>,
+    /// The first block of `sim run`, with its headline.
+    block: String,
     /// The consequence for the cluster's users, which gives the page its colour.
     harm: Harm,
     /// The stories. `Page` is a released type, so they are here.
@@ -60,11 +59,11 @@ enum Harm {
 
 impl Harm {
     fn of(result: &RunResult) -> Self {
-        let Scorecard { metrics, more } = result.scorecard();
-        let outage = metrics.write_outage_ns.max(result.impact.read_outage());
-        if more.marks.has(Mark::DataLoss) {
+        let marks = marks::shown(result);
+        let outage = result.impact.write_outage().max(result.impact.read_outage());
+        if marks.has(Mark::DataLoss) {
             Self::DataLost
-        } else if more.marks.has(Mark::NoRecovery) {
+        } else if marks.has(Mark::NoRecovery) {
             Self::Down
         } else if result.status() == Status::Fail {
             Self::Failed
@@ -138,7 +137,7 @@ impl Header {
             status: result.status(),
             headline: result.headline().to_owned(),
             summary: summary.consequence(result),
-            why: summary.reasons(result),
+            block: summary.block(result),
             harm: Harm::of(result),
             scenes: Vec::new(),
             outline: Arc::new(Outline::new(plan, finished, result, timeline)),

@@ -56,7 +56,7 @@ interface Verdict {
   status: Status;
   headline: string;
   summary: string;
-  why: string[];
+  block: string;
   harm: "unaffected" | "interrupted" | "failed" | "down" | "data-lost";
   rows: { label: string; collapsed: boolean; items: VerdictItem[] }[];
   scenes: Scene[];
@@ -70,6 +70,7 @@ interface Scene {
   id: string;
   title: string;
   steps: { at: number; text: string; lanes: number[] }[];
+  opening: number;
   partitions: PartitionScene[];
   panels: StateTable[];
   servers: number[];
@@ -81,7 +82,7 @@ interface PartitionScene {
   replicas: {
     lane: number;
     offsets: Changes<[leo: number, hw: number]>;
-    standing: Changes<{ leads: number | null; is_in_sync: boolean; parts: [start: number, branch: number][] } | null>;
+    standing: Changes<{ leads: number | null; is_in_sync: boolean; has_log: boolean; parts: [start: number, branch: number][] } | null>;
   }[];
   exposures: Changes<{ branch: number; offsets: [first: number, end: number]; records: number; is_lost: boolean }[]>;
   mirrored: Changes<number>;
@@ -171,6 +172,7 @@ declare const faultline: {
   svg(tag: string, attributes: Record<string, string | number>, text?: string): SVGElement;
   rich(text: string): (Node | string)[];
   colour(name: string): string;
+  rowsOf(block: string): HTMLElement[];
   header(title: string, verdict: { tone: string; badge: string; headline: string; details: Node[] }): void;
   states: {
     moment(at: number): string;

@@ -25,6 +25,8 @@ pub(super) struct Scene {
     id: &'static str,
     title: &'static str,
     steps: Vec<Step>,
+    /// Index of the step at which it opens.
+    opening: usize,
     partitions: Vec<Partition>,
     panels: Vec<Table>,
     /// The lanes of the cluster's ZooKeeper servers, controllers and brokers.
@@ -87,10 +89,11 @@ impl Clock {
     }
 }
 
-/// Returns the scenes of the run that `history` has observed. It ended `end` seconds after `start`.
+/// Returns the scenes of the run that `history` has observed, that of the headline first. The run ended `end` seconds
+/// after `start`.
 pub(super) fn of(history: &History<'_>, scenario: &Scenario, start: Instant, end: f64) -> Vec<Scene> {
     let mut scenes = Vec::new();
-    for (index, Story { id, title, steps }) in history.stories().into_iter().enumerate() {
+    for (index, Story { id, title, steps, opening }) in history.stories().into_iter().enumerate() {
         let clock = Clock { start, end, steps: steps.iter().map(|step| step.at).collect() };
         let steps = steps.into_iter().map(|step| Step {
             at: clock.seconds(step.at),
@@ -103,12 +106,14 @@ pub(super) fn of(history: &History<'_>, scenario: &Scenario, start: Instant, end
             id,
             title,
             steps: steps.collect(),
+            opening,
             partitions: history.partitions_of(index).into_iter().map(|own| partition(own, &clock)).collect(),
             panels: history.panels_of(index).map(|panel| table(panel, &clock)).collect(),
             servers: servers(scenario, cluster),
             has_dynamic_quorum: quorum.is_some_and(|quorum| quorum.initial.is_some()),
         });
     }
+    scenes[..=history.leading_story()].rotate_right(1);
     scenes
 }
 

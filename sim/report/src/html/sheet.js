@@ -1,6 +1,6 @@
 "use strict";
 (() => {
-  const { data: sheet, by, make, svg: draw, rich, colour, commands, head } = faultline;
+  const { data: sheet, by, make, svg: draw, rich, rowsOf, colour, commands, head } = faultline;
   const percent = (share) => `${(share * 100).toFixed(share > 0 && share < 0.1 ? 1 : 0)} %`;
   const heading = (title) => make("h2", {}, ...rich(title));
   const redrawn = [];
@@ -72,7 +72,7 @@
       const kind = kinds.get(seed);
       const verdict = verdicts.get(seed);
       const failure = failures[kind];
-      const words = [verdict?.status.toUpperCase(), verdict?.marks, failure?.law, failure?.what].filter(Boolean);
+      const words = [verdict?.status.toUpperCase(), verdict?.marks, failure?.law, failure?.what.split("\n")[0]].filter(Boolean);
       here.textContent = `seed ${seed}: ${words.join(", ") || "no violation"}`;
     };
     const choose = (place) => {
@@ -109,7 +109,7 @@
       patch.style.background = shade(kind);
       return make("li", { id: `failure-${kind}`, tabIndex: -1 },
         make("h3", {}, patch, `${failure.law} `, make("small", { textContent: `${failure.seeds} of ${total}, ${percent(failure.seeds / Math.max(total, 1))}` })),
-        make("p", {}, ...rich(failure.what)), make("dl", {}, ...commands(failure.commands)));
+        make("p", {}, ...rich(failure.what.split("\n")[0])), ...rowsOf(failure.what), make("dl", {}, ...commands(failure.commands)));
     });
     return [
       heading("Results by seed"),

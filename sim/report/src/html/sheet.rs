@@ -65,9 +65,9 @@ pub struct SeedVerdict {
 /// Failures with the same signature.
 #[derive(Clone, Debug, Serialize)]
 pub struct FailureKind {
-    /// Id of the violated invariant.
+    /// Title: the violated invariant or the missed limit, with whatever tells this kind from others.
     pub law: String,
-    /// Description of the violation in the smallest seed.
+    /// Description of the failure in the smallest seed. Labelled rows may follow, laid out as on the terminal.
     pub what: String,
     /// Number of seeds that failed this way.
     pub seeds: u64,

@@ -35,8 +35,7 @@ faultline.steps = (scenes, { moveCursor, onScene }) => {
       make("nav", { ariaLabel: "Steps of the story" }, title, make("span", { className: "numbers" }, previous, ...numbers, next)),
       make("div", { id: "step", ariaLive: "polite" }, ...sentences));
     hadFocus?.focus();
-    // The last step ends a stall, a split brain or a stale log, so the one before it shows the harm.
-    choose(scene.steps.length - (scene.id === "violation" ? 1 : 2));
+    choose(scene.opening);
   };
 
   /** @param {number} at */

@@ -1,9 +1,9 @@
 "use strict";
 /** Renders the verdict of a run as the page header. `goTo` moves the timeline to a time. */
-faultline.verdict = (title, { status, summary, why, harm, rows }, goTo) => {
-  const { make, rich, header, states } = faultline;
+faultline.verdict = (title, { status, summary, block, harm, rows }, goTo) => {
+  const { make, rich, rowsOf, header, states } = faultline;
   /** Rows that qualify the whole page, and so are never folded away. */
-  const PROMINENT = ["Differs from the recording", "Seeds", "Exception", "Code"];
+  const PROMINENT = ["Differs from the recording", "Seeds"];
 
   /** @param {VerdictItem} item */
   const statement = ({ text, status, at }) => {
@@ -24,10 +24,8 @@ faultline.verdict = (title, { status, summary, why, harm, rows }, goTo) => {
 
   const [prominent, folded] = [true, false].map((wanted) => rows.filter(({ label }) => PROMINENT.includes(label) === wanted));
   const contents = folded.filter(({ collapsed }) => !collapsed).map(({ label }) => label.toLowerCase()).join(", ");
-  const fix = rows.find(({ label }) => label === "Fix")?.items[0];
   const details = [
-    ...why.map((paragraph) => make("p", { className: "why" }, make("b", { textContent: "Why " }), ...rich(paragraph))),
-    ...(fix ? [make("p", { className: "why fix" }, make("b", { textContent: "Fix " }), ...rich(fix.text))] : []),
+    ...rowsOf(block),
     ...(prominent.length > 0 ? [entries(prominent)] : []),
     make("details", { className: "all" }, make("summary", { textContent: `Details: ${contents}` }), entries(folded)),
   ];

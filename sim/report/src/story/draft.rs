@@ -37,11 +37,13 @@ pub(crate) struct Beat {
     pub(crate) clause: String,
     /// The processes concerned, besides those that the clause names.
     pub(crate) processes: Vec<ProcessId>,
+    /// Whether it is the harm that the headline states, in a story that tells several.
+    pub(crate) is_harm: bool,
 }
 
 impl Beat {
     pub(crate) fn new(at: Instant, role: Role, clause: String) -> Self {
-        Self { at: whole_ms(at), role, clause, processes: Vec::new() }
+        Self { at: whole_ms(at), role, clause, processes: Vec::new(), is_harm: false }
     }
 }
 

@@ -69,6 +69,11 @@ impl<'a> History<'a> {
         }
     }
 
+    /// Returns the index of the story that the headline is about.
+    pub(crate) fn leading_story(&self) -> usize {
+        self.outline.leading
+    }
+
     /// Returns the cluster of the story with this index.
     pub(crate) fn cluster_of(&self, story: usize) -> ClusterId {
         self.outline.subjects[story].cluster

@@ -41,6 +41,8 @@ pub struct Story {
     pub title: &'static str,
     /// The steps in order of time; none if the run has nothing to explain.
     pub steps: Vec<Step>,
+    /// Index of the step that shows the harm.
+    pub opening: usize,
 }
 
 /// One step of a story.
@@ -55,7 +57,7 @@ pub struct Step {
 }
 
 impl History<'_> {
-    /// Returns the stories of the run that it has observed. The first is about the headline.
+    /// Returns the stories of the run that it has observed. The first is about the violation, or else about the headline.
     pub fn stories(&self) -> Vec<Story> {
         (0..self.outline.subjects.len()).map(|index| self.story(index)).collect()
     }
@@ -73,7 +75,12 @@ impl History<'_> {
         };
 
         let mut steps = Vec::new();
+        let mut harm = None;
         for draft in draft::steps(tell::beats(self, index)) {
+            if draft.beats().any(|beat| beat.is_harm) {
+                harm = Some(steps.len());
+            }
+
             let mut text = draft.clause();
             let mut processes = BTreeSet::from_iter(words(&text).iter().filter_map(|word| self.deployment.named(word)));
             processes.extend(draft.beats().flat_map(|beat| &beat.processes));
@@ -96,7 +103,10 @@ impl History<'_> {
         if steps.len() < MIN_STEPS {
             steps.clear();
         }
-        Story { id, title, steps }
+        // The last step ends a stall, a split brain or a stale log, so the one before it shows the harm.
+        let from_end = if matches!(self.outline.subjects[index].plot, Plot::Violation(..)) { 1 } else { 2 };
+        let opening = harm.unwrap_or(steps.len().saturating_sub(from_end));
+        Story { id, title, steps, opening }
     }
 }
 

@@ -16,6 +16,7 @@ use faultline_types::time::{Instant, Span};
 
 use crate::plan::Plan;
 use crate::released::words;
+use crate::result::answer::Status;
 use crate::result::effects::violations;
 use crate::result::{Kind, RunResult};
 use crate::text::incidents::{self, Incident};
@@ -24,14 +25,22 @@ use crate::text::summary::Summary;
 /// Most partitions that one story follows. More would not fit on a screen.
 pub(super) const MAX_PARTITIONS: usize = 3;
 
+/// The symptoms that the story of a failover tells.
+const FAILOVER_HARMS: [Symptom; 4] =
+    [Symptom::LostRecords, Symptom::SkippedRecords, Symptom::WriteOutage, Symptom::NoRecovery];
+
 /// A partition with its cluster.
 pub(crate) type Place = (ClusterId, TopicPartition);
 
 /// The subjects of a run's stories, with the results of the first pass over the run.
 #[derive(Clone, Debug)]
 pub struct Outline {
-    /// At least one. The first is about the headline.
+    /// At least one. The first is about the violation, or else about the headline.
     pub(crate) subjects: Vec<Subject>,
+    /// Index of the subject that the headline is about.
+    pub(crate) leading: usize,
+    /// The symptom that the headline states.
+    pub(super) symptom: Option<Symptom>,
     pub(super) result: RunResult,
     pub(super) timeline: Vec<Line>,
     pub(crate) incidents: Vec<Incident>,
@@ -78,25 +87,49 @@ impl Outline {
     pub fn new(plan: &Plan, finished: &Finished, result: &RunResult, timeline: &[Line]) -> Self {
         let scenario = &*plan.scenario;
         let summary = Summary::new(plan, finished, timeline);
-        let mut subjects = vec![Subject::of_headline(scenario, finished, result, &summary)];
+        let symptom = summary.symptom(result);
+        let mut subjects = vec![match violations::in_order(&finished.judgement).first() {
+            Some((_, violation)) => Subject::of_violation(violation, scenario, result),
+            None => Subject::of_headline(scenario, result, &summary),
+        }];
+
+        let mut leading = 0;
+        if summary.has_separate_violation(result) {
+            // Only the first subject follows the partitions that a text names, and a plain finding has no others.
+            let subject = Subject::of_headline(scenario, result, &summary);
+            if !matches!(subject.plot, Plot::Finding) {
+                leading = subjects.len();
+                subjects.push(subject);
+            }
+        }
 
         if let Some(failover) = result.failover {
             let subject = Subject::new(Plot::Failover, scenario.mirrors[failover.mirror].from, scenario);
             let subject = subject.with_mirror(failover.mirror, None, scenario);
             match subjects[0].plot {
                 Plot::Violation(..) => subjects.push(subject),
+                // The story of a failover has no step for the other harms that can fail a run.
+                _ if result.status() == Status::Fail && symptom.is_some_and(|it| !FAILOVER_HARMS.contains(&it)) => {
+                    subjects.push(subject);
+                }
+                // The failover explains no loss if the standby lacked nothing.
+                Plot::Loss(ref loss) if failover.unmirrored == 0 && !loss.causes.contains(&CauseId::ReplicasLost) => {
+                    subjects.push(subject);
+                }
                 Plot::Loss(ref loss) if !loss.causes.contains(&CauseId::ReplicasLost) => subjects.insert(0, subject),
                 // The outage until the operator acts, and the loss of the whole cluster, are part of the failover.
                 _ => subjects = vec![subject],
             }
         }
 
-        if result.impact.split_brain > Span::ZERO && !matches!(subjects[0].plot, Plot::SplitBrain) {
+        if result.impact.split_brain > Span::ZERO && subjects.iter().all(|it| !matches!(it.plot, Plot::SplitBrain)) {
             subjects.push(Subject::of_split_brain(scenario, result));
         }
 
         Self {
             subjects,
+            leading,
+            symptom,
             result: result.clone(),
             timeline: timeline.to_vec(),
             incidents: incidents::of(plan, timeline),
@@ -109,7 +142,7 @@ impl Outline {
     pub fn of_loss(self, scenario: &Scenario) -> Option<Self> {
         let loss = self.result.impact.losses.iter().max_by_key(|loss| loss.records)?;
         let subject = Subject::new(Plot::Loss(loss.clone()), loss.cluster, scenario).with_partition(loss.partition);
-        Some(Self { subjects: vec![subject], ..self })
+        Some(Self { subjects: vec![subject], leading: 0, ..self })
     }
 }
 
@@ -128,11 +161,7 @@ impl Subject {
         }
     }
 
-    fn of_headline(scenario: &Scenario, finished: &Finished, result: &RunResult, summary: &Summary<'_>) -> Self {
-        if let Some((_, violation)) = violations::in_order(&finished.judgement).first() {
-            return Self::of_violation(violation, scenario, result);
-        }
-
+    fn of_headline(scenario: &Scenario, result: &RunResult, summary: &Summary<'_>) -> Self {
         let impact = &result.impact;
         let symptom = summary.symptom(result);
         let cause = summary.cause(result);

@@ -17,7 +17,9 @@ use faultline_types::guest::{CLIENTS_FINISH, INVARIANT_PREFIX, NO_CLIENT_ERROR, 
 use crate::hosted::{self, Code};
 use crate::result::RunResult;
 use crate::result::answer::Status;
+use crate::result::class::{self, Classification};
 use crate::result::effects::{applications, steps, violations};
+use crate::result::marks::shown_headline;
 use crate::result::stated::StatedLimit;
 
 /// Maximum number of invariants to name.
@@ -29,7 +31,7 @@ const LABEL: usize = 10;
 
 /// Formats the first line: the status and the worst effect.
 pub fn headline(result: &RunResult) -> String {
-    format!("{}  {}", result.status(), result.headline())
+    format!("{}  {}", result.status(), shown_headline(result))
 }
 
 /// Formats the verdict with its effects, causes and checks. `verbose` adds the minor causes.
@@ -65,7 +67,8 @@ pub fn finding_rows(result: &RunResult, results: &CheckResults, skipped: usize) 
         }
     }
 
-    rows(&mut out, "Impact", result.statements().skip(skipped).map(|(_, text)| text.to_owned()));
+    let further = result.findings()[1..].iter().map(|finding| finding.text.clone());
+    rows(&mut out, "Impact", [shown_headline(result)].into_iter().chain(further).skip(skipped));
     rows(&mut out, "Limits", StatedLimit::all(result).iter().map(StatedLimit::text));
     rows(&mut out, "Code", result.code.iter().flat_map(Code::lines));
     out
@@ -101,6 +104,7 @@ pub fn cause_rows(result: &RunResult, verbose: bool) -> String {
 /// Formats the tested fixes, the advice, and what the reruns left open.
 pub fn fix_rows(result: &RunResult, verbose: bool) -> String {
     let mut out = String::new();
+    rows(&mut out, "Class", class::of(result).map(Classification::text));
     rows(&mut out, "Fix", fixes(result, verbose));
     rows(&mut out, "Reruns", result.rerun_notes.iter().cloned());
     out
@@ -111,7 +115,12 @@ pub fn fixes(result: &RunResult, verbose: bool) -> Vec<String> {
     if result.status() == Status::Pass {
         return Vec::new();
     }
-    remedies(&result.fixes, shown_causes(result, verbose))
+    match class::no_change(result) {
+        // A change that only shortens the outage is of interest in the details.
+        Some(text) if verbose => [&[text.to_owned()], &result.fixes[..]].concat(),
+        Some(text) => vec![text.to_owned()],
+        None => remedies(&result.fixes, shown_causes(result, verbose)),
+    }
 }
 
 /// Returns the `tested` fixes, followed by the advice for `causes`. If none is for the effect of the first cause, the

@@ -107,14 +107,15 @@ pub(super) fn check(
         Format::Text => write!(out, "{}", report.text(output.laws))?,
     }
     if output.format == Format::Text && !output.quiet {
-        if report.needs_run() && !output.laws {
+        // A run that follows searches for a fix, and prints the remarks.
+        let has_run = needs_run(&args.flags, invocation);
+        if report.needs_run() && !has_run {
             writeln!(out, "\nAdd -v to see the run, and to search for a fix.")?;
         }
-        // With --verbose the run follows, and prints the remarks.
         // For a listing alone, they would describe invented zones and voters.
         let remarks =
-            if output.laws || matches!(source, Source::Live | Source::Topics) { &[] } else { &chosen.remarks[..] };
-        if output.laws || !remarks.is_empty() {
+            if has_run || matches!(source, Source::Live | Source::Topics) { &[] } else { &chosen.remarks[..] };
+        if has_run || !remarks.is_empty() {
             writeln!(out)?;
         }
         remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
@@ -206,7 +207,12 @@ fn stops_only_workers(scenario: &Scenario) -> bool {
 }
 
 /// Returns whether the flags ask for the report or the files of a whole run as well.
-pub(super) fn needs_run(flags: &RunFlags, gates: &Gates) -> bool {
+pub(super) fn needs_run(flags: &RunFlags, invocation: &Invocation) -> bool {
     let has_files = flags.record.is_some() || flags.result.is_some() || flags.journal.is_some();
-    flags.output.laws || has_files || gates.is_any()
+    flags.output.laws || has_files || has_limits(invocation)
+}
+
+/// Returns whether the command has a limit, which only a run can answer.
+pub(super) fn has_limits(invocation: &Invocation) -> bool {
+    invocation.gates.is_any() || invocation.gates_change_scenario()
 }

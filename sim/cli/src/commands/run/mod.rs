@@ -11,7 +11,7 @@ use std::io::{self, Write};
 use faultline_report::text::parts;
 
 use self::journal::Journal;
-use self::print::Ended;
+use self::print::{Context, Ended};
 use crate::options::args::{Format, RunArgs};
 use crate::options::gate;
 use crate::options::invocation::Invocation;
@@ -46,8 +46,14 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
     let journal = journal.map(|path| Journal::new(path, &chosen, &args.cluster.onto.given())).transpose()?;
     maintenance::check_input(args, &chosen, invocation)?;
     let mut scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks, invocation)?;
-    let checked = maintenance::check(args, live, gates, &scenario, &mut chosen, &mut out, invocation)?;
-    if let Some(exit) = checked.filter(|_| !maintenance::needs_run(&args.flags, gates)) {
+    let mut check = Vec::new();
+    let checked = maintenance::check(args, live, gates, &scenario, &mut chosen, &mut check, invocation)?;
+    // A missed limit comes before the check, and only the run tells whether there is one.
+    if args.flags.output.format == Format::Json || !maintenance::has_limits(invocation) || unanswered.is_some() {
+        out.write_all(&std::mem::take(&mut check))?;
+        out.flush()?;
+    }
+    if let Some(exit) = checked.filter(|_| !maintenance::needs_run(&args.flags, invocation)) {
         return Ok(exit);
     }
     // The check has an answer for a cluster that was read in part, but a run would start from a state that is made up.
@@ -79,7 +85,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         Format::Text => print::print_text(
             &plan,
             &RepeatCommand::run(&chosen.words, invocation),
-            &String::from_utf8_lossy(&notes),
+            Context { check: &String::from_utf8_lossy(&check), notes: &String::from_utf8_lossy(&notes) },
             &args.flags,
             gates,
             &mut out,

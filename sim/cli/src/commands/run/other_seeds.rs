@@ -7,6 +7,8 @@ use faultline_report::plan::Plan;
 use faultline_report::rerun::Budget;
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
+use faultline_report::result::marks::{self, Mark};
+use faultline_report::result::outcome::{Reporter, RunReport};
 use faultline_report::text::command;
 use faultline_run::run::Finished;
 use serde::Serialize;
@@ -30,6 +32,28 @@ struct SeedResult {
     seed: u64,
     status: Status,
     headline: String,
+    /// The verdict as text, which names any mark that only the user's own run has.
+    #[serde(skip)]
+    text: String,
+}
+
+impl SeedResult {
+    /// Returns `None` if a run has the status and the printed marks of the user's `own`.
+    fn if_different(seed: u64, result: &RunResult, own: &RunResult) -> Option<Self> {
+        let (status, marks, own_marks) = (result.status(), marks::shown(result), marks::shown(own));
+        if status == own.status() && Mark::ALL.iter().all(|mark| marks.has(*mark) == own_marks.has(*mark)) {
+            return None;
+        }
+
+        let lacking = Mark::ALL.into_iter().filter(|mark| own_marks.has(*mark) && !marks.has(*mark));
+        let lacking = Vec::from_iter(lacking.map(Mark::label));
+        let mut text = status.to_string();
+        if status == own.status() && !lacking.is_empty() {
+            text += &format!(" too, but without {}", lacking.join(" and "));
+        }
+        text += &format!(": {}", marks::shown_headline(result));
+        Some(Self { seed, status, headline: result.headline().to_owned(), text })
+    }
 }
 
 impl OtherSeeds {
@@ -49,26 +73,16 @@ impl OtherSeeds {
             return None;
         }
 
-        let outcome = |result: &RunResult| (result.status(), result.scorecard().more.marks);
         let mut budget = BUDGET;
         let mut others = Self { tried: 0, disagreeing: Vec::new() };
         for seed in (1..=BUDGET.runs.into()).map(|step| plan.seeds.faults.wrapping_add(step)) {
             let other = Plan::new((*plan.scenario).clone(), seed.into());
-            let mut recorder = Recorder::new(&other.scenario).with_schedule(&other.schedule);
-            let Ok(ended) = budget.run(finished.outcome.events, || other.begin(), &mut Inspecting(&mut recorder))
-            else {
+            let Some(mut result) = measure(&other, own.failover.is_some(), finished.outcome.events, &mut budget) else {
                 break;
             };
-            let mut result = RunResult::new(&other.scenario, &ended, recorder);
             result.enforce(own.gates());
             others.tried += 1;
-            if outcome(&result) != outcome(own) {
-                others.disagreeing.push(SeedResult {
-                    seed,
-                    status: result.status(),
-                    headline: result.headline().to_owned(),
-                });
-            }
+            others.disagreeing.extend(SeedResult::if_different(seed, &result, own));
         }
         others.disagreeing.sort_by_key(|verdict| std::cmp::Reverse(verdict.status));
         Some(others)
@@ -76,13 +90,27 @@ impl OtherSeeds {
 
     /// Describes the disagreement, if there is one.
     pub(crate) fn text(&self) -> Option<String> {
-        let SeedResult { seed, status, headline } = self.disagreeing.first()?;
+        let SeedResult { seed, text, .. } = self.disagreeing.first()?;
         Some(format!(
             "The verdict depends on timing or on which servers lead, and differs in {} of {} other runs. \
-             --seed {seed} is {status}: {headline}. `{} survey` with the same options measures how often.",
+             --seed {seed} is {text}. `{} survey` with the same options measures how often.",
             self.disagreeing.len(),
             self.tried,
             command::name()
         ))
     }
+}
+
+/// Runs a plan that is expected to take `events`; `None` if the budget does not allow it.
+fn measure(plan: &Plan, has_failover: bool, events: u64, budget: &mut Budget) -> Option<RunResult> {
+    // Only a reporter tells whether a failover worked, but its timeline costs time.
+    if has_failover {
+        let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
+        let finished = budget.run(events, || plan.begin(), &mut reporter).ok()?;
+        return Some(RunReport::new(reporter, &finished).result);
+    }
+
+    let mut recorder = Recorder::new(&plan.scenario).with_schedule(&plan.schedule);
+    let finished = budget.run(events, || plan.begin(), &mut Inspecting(&mut recorder)).ok()?;
+    Some(RunResult::new(&plan.scenario, &finished, recorder))
 }

@@ -56,15 +56,24 @@ pub(super) struct Ended {
     pub result: RunResult,
 }
 
-/// Runs the plan and prints its report as text. Prints `notes` (remarks about the input files) after the verdict.
-/// `again` is the command line shown for repeating the run. Returns `None` if the run failed and is not deterministic.
+/// The text that surrounds a run's first block. Either part may be empty.
+#[derive(Clone, Copy)]
+pub(super) struct Context<'a> {
+    /// The check before maintenance. It precedes the verdict, unless the run fails the command.
+    pub check: &'a str,
+    /// The remarks about the input files.
+    pub notes: &'a str,
+}
+
+/// Runs the plan and prints its report as text. `again` is the command line shown for repeating the run. Returns `None`
+/// if the run failed and is not deterministic.
 ///
 /// # Errors
 /// The output cannot be written.
 pub(super) fn print_text(
     plan: &Plan,
     again: &RepeatCommand,
-    notes: &str,
+    Context { check, notes }: Context<'_>,
     flags: &RunFlags,
     gates: &Gates,
     out: &mut impl Write,
@@ -86,6 +95,9 @@ pub(super) fn print_text(
     let file = kept.as_ref().ok().and_then(Option::as_deref);
     let log_file = file.and_then(|file| kafka_log::save(file.as_ref(), &log));
     let OutputFlags { quiet, laws: verbose, .. } = flags.output;
+    if exit == Exit::Clean {
+        write!(out, "{check}")?;
+    }
     if !quiet || report.result.status() != Status::Pass {
         let summary = Summary::new(plan, &finished, &report.timeline);
         reruns::print_verdict(&summary, (plan, &finished), &mut report.result, budget, verbose, out)?;
@@ -98,6 +110,9 @@ pub(super) fn print_text(
             OtherSeeds::run(plan, &finished, &report.result, [flags.seed, flags.start_up_seed], budget, invocation);
         details::rows(&mut disagreement, "Seeds", others.and_then(|others| others.text()));
         write!(out, "{disagreement}")?;
+        if exit != Exit::Clean && !check.is_empty() {
+            writeln!(out, "\n{}", check.trim_end())?;
+        }
         if verbose && !quiet {
             // The details list the steps, with their results.
             let mut faults = plan.schedule.clone();

@@ -2,10 +2,12 @@
 
 use std::ops::RangeInclusive;
 
+use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::{about, many};
 use faultline_types::time::{Instant, Span};
 
 use super::Teller;
+use crate::result::Kind;
 use crate::story::draft::{Beat, Role};
 
 impl Teller<'_> {
@@ -32,6 +34,15 @@ impl Teller<'_> {
         Some(Beat::new(at, Role::Link, clause))
     }
 
+    /// Returns the moment by which consumers had moved past records that they never read.
+    fn skipped_records(&self) -> Option<Beat> {
+        let result = &self.outline.result;
+        let finding = result.findings().iter().find(|finding| finding.kind == Kind::SkippedRecords)?;
+        let at = result.impact.skips.iter().map(|skip| skip.at).max()?;
+        let is_harm = self.outline.symptom == Some(Symptom::SkippedRecords);
+        Some(Beat { is_harm, ..Beat::new(at, Role::Outcome, finding.text.clone()) })
+    }
+
     pub(super) fn failover(&self) -> Option<Vec<Beat>> {
         let failover = self.outline.result.failover?;
         let mirror = &self.history.scenario.mirrors[failover.mirror];
@@ -44,6 +55,15 @@ impl Teller<'_> {
             beats.extend(self.largest_backlog(&(first..=just_before(failover.disaster))));
         }
 
+        // The operator's action is the harm only if the standby lacked records; otherwise the disaster is.
+        let symptom = self.outline.symptom;
+        if symptom == Some(Symptom::LostRecords)
+            && failover.unmirrored == 0
+            && let Some(disaster) = beats.iter_mut().filter(|beat| beat.role == Role::Fault).max_by_key(|beat| beat.at)
+        {
+            disaster.is_harm = true;
+        }
+
         let clause = match failover.unmirrored {
             0 => format!("an operator failed over to {target}, which had every acknowledged record (RPO 0)"),
             records => format!(
@@ -52,7 +72,9 @@ impl Teller<'_> {
                 many(records, "acknowledged record")
             ),
         };
-        beats.push(Beat::new(failover.at, Role::Link, clause));
+        let is_harm = symptom == Some(Symptom::LostRecords) && failover.unmirrored > 0;
+        beats.push(Beat { is_harm, ..Beat::new(failover.at, Role::Link, clause) });
+        beats.extend(self.skipped_records());
 
         let resumed = |since: Instant, rto: Option<Span>, cluster: &str, role| match rto {
             Some(Span::ZERO) => {
@@ -68,7 +90,10 @@ impl Teller<'_> {
             }
         };
         match failover.failback {
-            None => beats.push(resumed(failover.disaster, failover.rto, target, Role::Outcome)),
+            None => {
+                let is_harm = symptom == Some(Symptom::WriteOutage);
+                beats.push(Beat { is_harm, ..resumed(failover.disaster, failover.rto, target, Role::Outcome) });
+            }
             Some((at, rto)) => {
                 let mut away = resumed(failover.disaster, failover.rto, target, Role::Link);
                 away.at = away.at.min(just_before(at));

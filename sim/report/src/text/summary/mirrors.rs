@@ -12,6 +12,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::{LOSSES, Lead, Summary};
 use crate::result::answer::Status;
+use crate::result::marks::{self, Mark};
 use crate::result::{Kind, RunResult};
 use crate::text::incidents::Incident;
 
@@ -138,6 +139,13 @@ impl Summary<'_> {
         let first = &result.findings()[0];
         let reread: u64 = result.moves.iter().map(|moved| moved.reread).sum();
 
+        if let Some(source) = failover.abandoned.and_then(|id| scenario.name_of_cluster(id))
+            && marks::shown(result).is_empty()
+            && matches!(first.kind, Kind::LostRecords | Kind::SkippedRecords | Kind::NotRecovered)
+        {
+            return Some(takeover(source, target, result));
+        }
+
         match first.kind {
             Kind::LostRecords if result.survival.lost_everywhere == 0 => Some(Lead {
                 clause: format!("{}, and writes resumed in {target}", first.text),
@@ -177,6 +185,10 @@ impl Summary<'_> {
             {
                 row += &format!(" The mirror fell behind while {}.", incident.text());
             }
+            let limits_loss = result.gates().limits.max_lost.is_some_and(|limit| result.impact.lost_records() > limit);
+            if limits_loss && !marks::shown(result).has(Mark::DataLoss) {
+                row += " --max-lost also counts the cluster that a failover abandons; --deny lost-everywhere does not.";
+            }
             rows.push(row);
         }
 
@@ -203,6 +215,23 @@ impl Summary<'_> {
         }
         rows
     }
+}
+
+/// Returns the headline of a failover after which only the abandoned cluster is damaged. Consumers never get the records
+/// that they skipped, so those matter more than that cluster's copies.
+fn takeover(source: &str, target: &str, result: &RunResult) -> Lead {
+    let (clause, kind, symptom) = match result.findings().iter().find(|finding| finding.kind == Kind::SkippedRecords) {
+        Some(skipped) => {
+            (format!("{} after the failover to {target}", skipped.text), skipped.kind, Symptom::SkippedRecords)
+        }
+        None if result.impact.lost_records() > 0 => {
+            (format!("cluster {target} took over with a copy of every record"), Kind::LostRecords, Symptom::LostRecords)
+        }
+        None => {
+            (format!("cluster {source} stayed down and {target} took over"), Kind::NotRecovered, Symptom::NoRecovery)
+        }
+    };
+    Lead { clause, covers: vec![kind], symptom: Some(symptom) }
 }
 
 /// Formats a time that may be as long as a retention.

@@ -1,7 +1,9 @@
 //! The first screen of a run: what happened, what it cost, why, and what to do. [`details`] has all findings and
 //! causes.
 
+mod limits;
 mod mirrors;
+mod outside;
 mod probes;
 pub mod sizes;
 
@@ -15,7 +17,7 @@ use faultline_analysis::released::{self, without_state};
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
 use faultline_analysis::timeline::{about, grouped, many};
-use faultline_invariants::{Family, Invariant};
+use faultline_invariants::{Family, Invariant, Violation};
 use faultline_run::run::Finished;
 use faultline_types::defect::{self, Defect};
 use faultline_types::id::FaultId;
@@ -29,10 +31,11 @@ use crate::hosted::{self, Code};
 use crate::plan::Plan;
 use crate::rerun::allowance::LOSSES_BY_SETTINGS;
 use crate::result::answer::{MAX_PASSING_OUTAGE, Status};
+use crate::result::class::{self, Classification};
 use crate::result::effects::{applications, outage, violations};
 use crate::result::gates::as_typed;
 use crate::result::limits::FAIL_ON_DEGRADED;
-use crate::result::marks::Mark;
+use crate::result::marks::{self, Mark};
 use crate::result::stated::StatedLimit;
 use crate::result::{
     CRASH_LOOP, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, LOST_EVERYWHERE, RunResult,
@@ -84,21 +87,14 @@ impl<'a> Summary<'a> {
     pub(crate) fn consequence(&self, result: &RunResult) -> String {
         if let Some(exception) = Exception::if_first(&self.finished.judgement) {
             let (faults, what) = (self.preceding(exception.at), exception.what.trim_end_matches('.'));
-            return result
-                .scorecard()
-                .more
-                .marks
-                .before(&format!("Kafka's code failed{faults}. {what} ({EXCEPTION})."));
+            return marks::shown(result).before(&format!("Kafka's code failed{faults}. {what} ({EXCEPTION})."));
         }
 
         let lead = self.lead(result);
-        let text = match violations::in_order(&self.finished.judgement).first() {
-            Some((report, violation)) => {
-                let what = result.topics.for_violation(violation.law).translate(&violation.what);
-                // The offsets of the replicas follow, and are left to the details.
-                let what = released::statement(without_state(&what, "; "));
-                let faults = self.preceding(violation.at);
-                format!("{}{faults}. {} ({})", lead.clause, self.capitalised(what), report.law.label())
+        let has_separate_violation = self.has_separate_violation(result);
+        let text = match self.violation().filter(|_| !has_separate_violation) {
+            Some(violation) => {
+                format!("{}{}. {}", lead.clause, self.preceding(violation.at), self.statement(violation, result))
             }
             None if lead.covers == [Kind::NoOutage] => {
                 let faults = match &self.incidents[..] {
@@ -124,9 +120,31 @@ impl<'a> Summary<'a> {
             }
         };
 
-        let marks = result.scorecard().more.marks;
+        let mut marks = marks::shown(result);
+        if has_separate_violation {
+            // Before the limit, the mark would read as if that outage had never ended. The violation's row has it.
+            marks.take(Mark::NoRecovery);
+        }
         let text = if marks.is_empty() { self.capitalised(&text) } else { marks.before(&text) };
         text + "."
+    }
+
+    /// Returns the first violation of a built-in invariant.
+    fn violation(&self) -> Option<&Violation> {
+        violations::in_order(&self.finished.judgement).first().map(|(_, violation)| *violation)
+    }
+
+    /// Formats a violation as a sentence without its full stop.
+    fn statement(&self, violation: &Violation, result: &RunResult) -> String {
+        let what = result.topics.for_violation(violation.law).translate(&violation.what);
+        // The offsets of the replicas follow, and are left to the details.
+        let what = released::statement(without_state(&what, "; "));
+        format!("{} ({})", self.capitalised(what), violation.law.label())
+    }
+
+    /// Formats the whole first block. The terminal prints its three parts one by one, between the reruns.
+    pub fn block(&self, result: &RunResult) -> String {
+        self.opening(result) + &self.why(result) + &self.closing(result)
     }
 
     /// Formats the headline and the further consequences, none of which needs a rerun.
@@ -134,16 +152,13 @@ impl<'a> Summary<'a> {
         let mut out = self.headline(result) + "\n";
         rows(&mut out, "Exception", hosted::stack_trace(&self.finished.judgement));
         let covered = self.lead(result).covers;
-
-        // The headline has the first violation, and may have a missed limit.
-        let failures = result.findings().iter().filter(|finding| fails(finding));
-        let others = failures.skip(covered.iter().any(|kind| is_check(*kind)).into());
-        rows(&mut out, "Failed", others.map(|finding| self.sentence(&finding.text)));
+        rows(&mut out, "Failed", self.further_failures(result, &covered));
 
         let further = Self::further_consequences(result, covered);
         if !further.is_empty() {
             rows(&mut out, "Impact", [Vec::from_iter(further.iter().map(|text| self.sentence(text))).join(" ")]);
         }
+        rows(&mut out, "Cut off", outside::sentence(&self.plan.scenario, result));
         rows(&mut out, "Data", self.sizes(result));
         out += &self.mirror_rows(result);
 
@@ -156,6 +171,25 @@ impl<'a> Summary<'a> {
             .filter(|limit| limit.met != Some(false) || limit.gate == as_typed(FAIL_ON_DEGRADED));
         rows(&mut out, "Limits", met.map(|limit| limit.text()));
         out
+    }
+
+    /// Returns the failed checks that the headline does not state. `covered` holds the kinds of finding that it does.
+    fn further_failures(&self, result: &RunResult, covered: &[Kind]) -> Vec<String> {
+        let limit = self.leading_limit(result);
+        let mut sentences = Vec::new();
+        for (index, finding) in result.findings().iter().enumerate().filter(|(_, finding)| fails(finding)) {
+            match (&limit, self.violation()) {
+                (Some(limit), _) if index == limit.index => {}
+                (Some(limit), Some(violation)) if index == 0 && limit.is_beside_violation => {
+                    let text = format!("{}. {}", consequence(violation.law), self.statement(violation, result));
+                    sentences.push(self.sentence(&marks::shown(result).take(Mark::NoRecovery).before(&text)));
+                }
+                (Some(_), _) if index == 0 && finding.kind == Kind::Invariant => {}
+                (None, _) if index == 0 && covered.iter().any(|kind| is_check(*kind)) => {}
+                _ => sentences.push(self.sentence(&finding.text)),
+            }
+        }
+        sentences
     }
 
     /// Returns the paragraphs on the times that depend on the sizes of logs, except for one that the cause repeats.
@@ -174,6 +208,11 @@ impl<'a> Summary<'a> {
     fn further_consequences(result: &RunResult, mut covered: Vec<Kind>) -> Vec<String> {
         let states_no_loss =
             !covered.contains(&Kind::Invariant) && (covered == [Kind::NoOutage] || leads_with_no_loss(result));
+
+        // The finding on lost copies says the same of an abandoned cluster, without calling the records lost.
+        if !marks::shown(result).has(Mark::DataLoss) {
+            covered.push(Kind::LostRecords);
+        }
 
         let mut further = Vec::new();
         if !covered.contains(&Kind::WriteOutage)
@@ -195,7 +234,7 @@ impl<'a> Summary<'a> {
                 ENDLESS_READ_OUTAGE => !has(result, Kind::UnreadRecords) && !open_outages(result).writes,
                 Kind::SplitBrain => true,
                 Kind::NoOutage => !covered.contains(&Kind::Availability) && !has(result, Kind::Stopped),
-                Kind::NotRecovered => !result.scorecard().more.marks.has(Mark::NoRecovery),
+                Kind::NotRecovered => !marks::shown(result).has(Mark::NoRecovery),
                 Kind::SlowWrites => !covered.contains(&Kind::WriteOutage),
                 // A warning of an expectation passes.
                 Kind::Expectation => !fails(finding),
@@ -249,7 +288,7 @@ impl<'a> Summary<'a> {
     }
 
     /// Returns the paragraphs of [`Self::why`].
-    pub(crate) fn reasons(&self, result: &RunResult) -> Vec<String> {
+    fn reasons(&self, result: &RunResult) -> Vec<String> {
         let mut sentences = Vec::new();
         let cause = self.cause(result);
         if let Some(cause) = cause.as_ref().filter(|cause| cause.id != CauseId::KnownDefect || result.bugs.is_empty()) {
@@ -265,15 +304,27 @@ impl<'a> Summary<'a> {
             }
         }
 
+        let separate = self.violation().filter(|_| self.has_separate_violation(result));
+        let (of_violation, of_headline): (BTreeSet<Defect>, BTreeSet<Defect>) =
+            result.bugs.iter().partition(|bug| separate.is_some_and(|violation| explains(**bug, violation, result)));
         let needs_mechanism = sentences.is_empty();
-        for bug in BTreeSet::from_iter(&result.bugs) {
-            sentences.push(known_bug(*bug, needs_mechanism));
+        for bug in of_headline {
+            if result.bug_harms.iter().all(|harm| !harm.bugs.contains(&bug)) {
+                sentences.push(known_bug(bug, needs_mechanism));
+            }
         }
 
         let mut lines = Vec::new();
         if !sentences.is_empty() {
             lines.push(sentences.join(" "));
         }
+        // Such a harm need not be that of the headline, so each has a paragraph of its own.
+        for harm in &result.bug_harms {
+            let mechanisms = Vec::from_iter(harm.bugs.iter().map(|bug| self.capitalised(&bug_mechanism(*bug))));
+            lines.push(format!("{} {}", harm.text, mechanisms.join(" ")));
+        }
+
+        lines.extend(separate.and_then(|violation| self.reason_for(violation, &of_violation, result)));
 
         // The violation then does not explain the loss, and no upgrade would prevent it.
         if self.lead(result).symptom == Some(Symptom::Violation)
@@ -287,6 +338,19 @@ impl<'a> Summary<'a> {
             }
         }
         lines
+    }
+
+    /// Returns the paragraph on a violation that the headline does not state. `bugs` are the known bugs behind it.
+    fn reason_for(&self, violation: &Violation, bugs: &BTreeSet<Defect>, result: &RunResult) -> Option<String> {
+        let mechanism =
+            result.causes.iter().find(|cause| violations::is_mechanism(cause) && cause.id != CauseId::KnownDefect);
+        let mut sentences = Vec::from_iter(mechanism.map(|cause| self.plain(cause, result)));
+        sentences.extend(bugs.iter().map(|bug| known_bug(*bug, mechanism.is_none())));
+        if sentences.is_empty() {
+            // That text names the invariant, and says why its cause is unknown.
+            return result.causes.iter().find(|cause| cause.explains == Symptom::Violation).map(|it| it.text.clone());
+        }
+        Some(format!("{}: {}", violation.law.label(), sentences.join(" ")))
     }
 
     /// Formats the first fix, or the checks of a run that needs none, and the real clients of a session.
@@ -314,11 +378,20 @@ impl<'a> Summary<'a> {
             fixes.retain(|fix| result.fixes.contains(fix));
         }
 
+        // The fix for the missed limit comes first, as the limit does.
+        let mut of_violation = None;
+        if self.has_separate_violation(result) {
+            let causes = result.causes.iter().filter(|cause| cause.explains == Symptom::Violation);
+            of_violation = causes.filter_map(|cause| cause.fix.clone()).rfind(|fix| !result.fixes.contains(fix));
+            fixes.retain(|fix| Some(fix) != of_violation.as_ref());
+        }
+
         let fix = match fixes.into_iter().next() {
             Some(advice) if !result.fixes.contains(&advice) => Some(advice),
             tested => result.first_fix.clone().or(tested),
         };
-        rows(&mut out, "Fix", fix);
+        rows(&mut out, "Class", class::of(result).map(Classification::text));
+        rows(&mut out, "Fix", fix.into_iter().chain(of_violation));
         rows(&mut out, "Code", result.code.iter().flat_map(Code::lines));
         out + &applications::text(&result.impact, false)
     }
@@ -353,37 +426,31 @@ impl<'a> Summary<'a> {
         out
     }
 
-    /// Selects the headline's consequence. Data loss comes first, unless a missed gate or expectation limits something
-    /// else. Then come a violation, a completed failover, and the worst finding.
+    /// Selects the headline's consequence. A limit that the user typed comes first. Next is data loss, unless a missed
+    /// expectation limits something else. Then come a violation, a completed failover, and the worst finding.
     fn lead(&self, result: &RunResult) -> Lead {
         let first = &result.findings()[0];
         if Exception::if_first(&self.finished.judgement).is_some() {
             return Lead { clause: first.text.clone(), covers: vec![first.kind], symptom: Some(Symptom::Violation) };
         }
 
-        let violation = violations::in_order(&self.finished.judgement).first().map(|(report, _)| report.law);
+        if let Some(limit) = self.leading_limit(result) {
+            return self.lead_with_limit(&limit, result);
+        }
+
+        let violation = self.violation().map(|violation| violation.law);
         let of_violation = if violation.is_some() { vec![Kind::Invariant] } else { Vec::new() };
         let failed = failed_symptom(result).filter(|symptom| *symptom != Symptom::LostRecords);
         let loss = result.findings().iter().find(|finding| finding.kind == Kind::LostRecords);
+        let loss = loss.filter(|_| marks::shown(result).has(Mark::DataLoss));
 
         if failed.is_none()
             && self.completed_failover(result).is_none()
             && let Some(loss) = loss
         {
             let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
-            let mut lead = Lead {
-                clause: loss.text.clone(),
-                covers: [&of_violation[..], &LOSSES].concat(),
-                symptom: Some(symptom),
-            };
-            if first.kind == Kind::Limit
-                && let Some(limit) = result.gates().limits.max_lost
-                && result.impact.lost_records() > limit
-            {
-                lead.clause += &format!(" (limit: --max-lost {limit})");
-                lead.covers.push(Kind::Limit);
-            }
-            return lead;
+            let covers = [&of_violation[..], &LOSSES].concat();
+            return Lead { clause: loss.text.clone(), covers, symptom: Some(symptom) };
         }
 
         if let Some(invariant) = violation {
@@ -438,6 +505,13 @@ impl<'a> Summary<'a> {
         let lead = self.lead(result);
         if lead.symptom == Some(Symptom::LostRecords) {
             return failure::main_cause(Symptom::LostRecords, result).cloned();
+        }
+        // The causes are in the order of the first finding, which a typed limit need not be.
+        if self.leading_limit(result).is_some_and(|limit| limit.index > 0)
+            && let Some(symptom) = lead.symptom.filter(|symptom| *symptom != Symptom::Violation)
+            && let Some(cause) = failure::main_cause(symptom, result)
+        {
+            return Some(cause.clone());
         }
         if lead.covers == [Kind::NoOutage] || is_premise(lead.covers[0]) {
             return None;
@@ -551,7 +625,7 @@ fn is_premise(kind: Kind) -> bool {
 /// A failure or a lasting outage matters more than the absence of loss.
 fn leads_with_no_loss(result: &RunResult) -> bool {
     let first = &result.findings()[0];
-    has_no_loss(result) && !fails(first) && !is_premise(first.kind) && result.scorecard().more.marks.is_empty()
+    has_no_loss(result) && !fails(first) && !is_premise(first.kind) && marks::shown(result).is_empty()
 }
 
 fn overlap(one: &WriteStall, other: &WriteStall) -> bool {
@@ -582,8 +656,7 @@ fn writes(result: &RunResult) -> Option<Lead> {
         count => format!("writes to {} of {}", grouped(count as u64), many(all as u64, "partition")),
     };
 
-    let never_resumed =
-        !worst.resumed && (open_outages(result).writes || result.scorecard().more.marks.has(Mark::NoRecovery));
+    let never_resumed = !worst.resumed && (open_outages(result).writes || marks::shown(result).has(Mark::NoRecovery));
     let mut clause = if never_resumed {
         format!("{subject} never resumed")
     } else {
@@ -703,20 +776,30 @@ fn aftermath(cause: &Cause, result: &RunResult) -> Option<&'static str> {
     })
 }
 
+/// Returns whether reruns tied a bug to a violation, and not to another harm of the same run.
+fn explains(bug: Defect, violation: &Violation, result: &RunResult) -> bool {
+    bug.facts().laws.contains(&violation.law.name()) || result.bug_harms.iter().all(|harm| !harm.bugs.contains(&bug))
+}
+
 /// Names a known bug, and describes it if nothing else does.
 fn known_bug(bug: Defect, needs_mechanism: bool) -> String {
     if !needs_mechanism {
         return format!("Reruns show the known bug {bug} ({}).", bug.ticket());
     }
 
+    let ticket = if bug.ticket().contains('-') { format!(" ({})", bug.ticket()) } else { String::new() };
+    format!("Known bug {bug}{ticket}: {}", bug_mechanism(bug))
+}
+
+/// Returns the start of a known bug's description, without its tickets.
+fn bug_mechanism(bug: Defect) -> String {
     let description = defect::description(bug);
     let starts_with_tickets = |(head, _): &(&str, &str)| {
         ["No ticket", "KAFKA-", "KIP-", "ZOOKEEPER-"].iter().any(|start| head.starts_with(start))
     };
     let text = description.split_once(": ").filter(starts_with_tickets).map_or(&*description, |(_, text)| text);
     let start: String = text.split_inclusive(". ").take(2).collect();
-    let ticket = if bug.ticket().contains('-') { format!(" ({})", bug.ticket()) } else { String::new() };
-    format!("Known bug {bug}{ticket}: {}", start.trim_end())
+    start.trim_end().to_owned()
 }
 
 #[cfg(test)]
