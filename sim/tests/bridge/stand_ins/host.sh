@@ -90,7 +90,7 @@ rm -f broken unavailable
 grep -o '`[^`]*`' errors | tr -d '`' | grep '^kill \|^systemctl \|^sh \|^sim bridge clean' >commands
 while read -r command && ! is_restored; do
     case $command in
-        sim*) "$sim" bridge clean --inventory hosts.yaml ;;
+        sim*) "$sim" bridge clean --inventory hosts.yaml; continue ;; # it has waited already
         *) setsid sh -c "$command" & ;;
     esac </dev/null >>printed 2>&1
     for _ in $(seq 100); do is_restored || sleep 0.1; done
