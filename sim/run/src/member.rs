@@ -82,6 +82,13 @@ impl Members {
         self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
     }
 
+    /// Drops the bounds on figures that `scenario` does not have.
+    pub(crate) fn keep_bounds_of(&mut self, scenario: &Scenario) {
+        if let Some(figures) = &mut self.figures {
+            figures.keep_bounds_of(scenario);
+        }
+    }
+
     pub(crate) fn patch_upgrades(&mut self, bugs: &[Defect]) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.patched = bugs.to_vec());
     }

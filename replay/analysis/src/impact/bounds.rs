@@ -53,6 +53,12 @@ impl FigureChecker {
         Some(Self { bounds, recorder, visibility })
     }
 
+    /// Drops the bounds that the scenario of a forked run no longer has.
+    pub fn keep_bounds_of(&mut self, scenario: &Scenario) {
+        let kept = FigureBound::all(scenario);
+        self.bounds.retain(|bound| kept.contains(bound));
+    }
+
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         self.recorder.observe(seen);

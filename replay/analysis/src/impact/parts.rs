@@ -32,8 +32,6 @@ pub struct CauseParts {
     pub relief: Option<Relief>,
     /// The limit to raise, if the condition is a log recovery or a catch-up.
     pub size_limit: Option<SizeLimit>,
-    /// Whether a planned stop left the partition with too few replicas.
-    pub is_unsafe_stop: bool,
 }
 
 /// The waits of a client's requests.

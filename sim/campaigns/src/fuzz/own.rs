@@ -1,5 +1,6 @@
 //! Campaigns on a cluster as given: their options, and the cases that those select.
 
+use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -15,13 +16,14 @@ use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::{self, FaultBudget, IsrRisks};
 use faultline_scenario::census::Unread;
+use faultline_scenario::schedule::Timed;
 use faultline_scenario::swarm::{Case, Swarm, load};
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
 use super::case::{self, Forks, Runner, StartedUp};
-use super::incidents::{Incidents, case_of};
+use super::incidents::{Incidents, case_of, strands_a_leader, without_outside_gate};
 use super::measured::Measured;
 use super::scored::ScoredCase;
 
@@ -225,7 +227,15 @@ impl<'a> Cases<'a> {
             if self.options.light_load {
                 load::skip_lead_in(&mut schedule);
             }
-            return Incidents::none(configuration, case_of(configuration, schedule, seed, self.min_phase()));
+
+            let is_own = |timed: &&Timed| configuration.faults.iter().any(|own| own.fault == timed.fault);
+            let generated = Vec::from_iter(schedule.faults.iter().filter(|timed| !is_own(timed)).map(Timed::planned));
+            let checked = if strands_a_leader(&generated) {
+                without_outside_gate(configuration)
+            } else {
+                Cow::Borrowed(configuration)
+            };
+            return Incidents::none(configuration, case_of(&checked, schedule, seed, self.min_phase()));
         }
         let incidents = budget::incidents(configuration, profile, budget, accepted, seed);
         Incidents::new(configuration, incidents, seed, self.min_phase())

@@ -8,7 +8,7 @@ use faultline_types::time::Instant;
 use super::{Premise, Reason};
 use crate::impact::cause::{CauseId, Symptom};
 use crate::impact::parts::{CauseParts, Path, TypedCause};
-use crate::impact::state::{Absence, State};
+use crate::impact::state::State;
 use crate::impact::wording::quorum_name;
 
 /// The explanation of one wait at one moment.
@@ -155,18 +155,7 @@ impl Chain {
         if self.is_known() {
             parts.faults.extend(state.faults.described(&mut self.faults.iter().copied()));
         }
-        CauseParts { path: self.path(state), is_unsafe_stop: self.is_unsafe_stop(state), ..parts }
-    }
-
-    fn is_unsafe_stop(&self, state: &State) -> bool {
-        let by_step = match &self.reason {
-            Reason::TooFewReplicas { stopped, .. } | Reason::NoReplica { stopped, .. } => stopped.as_ref(),
-            Reason::IsrTooSmall { .. } | Reason::NoIsrCandidate { .. } => None,
-            _ => return false,
-        };
-        // A fault during a rolling restart is not the restart's doing.
-        let is_rolled = self.faults.is_empty() && matches!(by_step, Some((_, Absence::Rolled(_))));
-        is_rolled || state.faults.ends_with_stop(&self.faults)
+        CauseParts { path: self.path(state), ..parts }
     }
 
     fn path(&self, state: &State) -> Option<Path> {

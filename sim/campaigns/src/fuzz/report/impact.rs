@@ -213,14 +213,14 @@ impl<'a> Impacts<'a> {
                 && result.metrics.as_deref().is_some_and(|run| run.has_cluster() && has_no_damage(run))
         };
         self.one == SCHEDULE
-            && (self.gates.is_any() || self.covered.has_outside_gate)
+            && (self.gates.is_any() || self.covered.max_outage_outside.is_some())
             && self.unread.is_empty()
             && self.results.values().all(|result| result.allowed.is_some() || is_harmless(result))
     }
 
     fn green_headline(&self, all: &str) -> String {
         let allowed = self.results.values().filter(|result| result.allowed.is_some()).count();
-        let mut text = match allowed {
+        let text = match allowed {
             0 => format!("PASS  {all} met every invariant and gate, and no record was lost."),
             _ if allowed == self.results.len() => format!("PASS  {all} hit an allowed known bug."),
             _ => format!(
@@ -228,17 +228,35 @@ impl<'a> Impacts<'a> {
             ),
         };
 
-        let others = || self.results.values().filter(|result| result.allowed.is_none());
-        let longest = others().filter_map(|result| Some(result.metrics.as_ref()?.write_outage_ns)).max();
+        text + &self.longest_stalls()
+    }
+
+    /// Formats the sentences on the longest write outages of a green campaign.
+    fn longest_stalls(&self) -> String {
+        // A schedule passes with a longer outage than the limit only if the limit was waived for it.
+        let limit = self.covered.max_outage_outside.unwrap_or(Span::MAX);
+        let passed = self.results.values().filter(|result| result.allowed.is_none());
+        let (waived, others): (Vec<_>, Vec<_>) = passed.partition(|it| outage_outside(&it.more.marks) > Some(limit));
+
+        let mut text = String::new();
+        let longest = others.iter().filter_map(|result| Some(result.metrics.as_ref()?.write_outage_ns)).max();
         if let Some(longest) = longest.filter(|span| *span > Span::ZERO).map(about) {
             // A result of an earlier build does not say which producers were cut off.
-            let outside: Option<Vec<Span>> = others().map(|result| outage_outside(&result.more.marks)).collect();
-            let _ = match outside.into_iter().flatten().max().map(about).filter(|outside| *outside != longest) {
-                Some(outside) => {
-                    write!(text, " Writes stalled for up to {longest}, and {outside} outside the failed site.")
-                }
-                None => write!(text, " Writes stalled for up to {longest}."),
+            let outside: Option<Vec<Span>> = others.iter().map(|result| outage_outside(&result.more.marks)).collect();
+            text = match outside.into_iter().flatten().max().map(about).filter(|outside| *outside != longest) {
+                Some(outside) => format!(" Writes stalled for up to {longest}, and {outside} outside the failed site."),
+                None => format!(" Writes stalled for up to {longest}."),
             };
+        }
+
+        if let Some(longest) = waived.iter().filter_map(|result| outage_outside(&result.more.marks)).max() {
+            let _ = write!(
+                text,
+                " Exempt from --max-outage-outside: {} that cut a leader off from its followers and then ended it, with \
+                 stalls of up to {}.",
+                many(waived.len() as u64, self.one),
+                about(longest)
+            );
         }
         text
     }
@@ -377,13 +395,19 @@ impl<'a> Impacts<'a> {
         out
     }
 
-    /// Formats the rest of the first block, and the table of figures.
+    /// Formats the rest of the first block.
     pub fn closing(&self, fix: Option<String>) -> String {
         let mut out = String::new();
-        let table = self.table();
         rows(&mut out, "Fix", fix);
         rows(&mut out, "Code", self.covered.code.iter().flat_map(Code::lines));
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
+        out
+    }
+
+    /// Formats the table of figures.
+    pub fn figures(&self) -> String {
+        let mut out = String::new();
+        let table = self.table();
         if table.is_empty() {
             return out;
         }
