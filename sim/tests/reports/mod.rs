@@ -1,8 +1,12 @@
 //! A run's verdict, causes and fixes, in each output format.
 
 mod answer;
+mod blame;
 mod chains;
+mod first_block;
+mod classes;
 mod first_screen;
+mod harm;
 mod incidents;
 mod pages;
 pub(crate) mod questions;

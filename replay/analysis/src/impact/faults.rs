@@ -133,10 +133,14 @@ impl Faults {
         self.blocked.get(&(a, b)).or_else(|| self.blocked.get(&(b, a))).copied()
     }
 
-    /// Returns the latest cut from one host to another, even of some ports only, with the time until which it lasted.
-    pub(super) fn last_cut(&self, link: (HostId, HostId)) -> Option<(FaultId, Instant)> {
-        let (id, _) =
-            self.all.iter().rfind(|(_, fault)| fault.class == FaultClass::Cut && fault.scope.links.contains(&link))?;
+    /// Returns the latest fault that separated two hosts, even on some ports only, with the time until which it lasted.
+    /// One direction suffices, since TCP needs both.
+    pub(super) fn last_cut(&self, a: HostId, b: HostId) -> Option<(FaultId, Instant)> {
+        let separates = |fault: &Fault| {
+            matches!(fault.class, FaultClass::Cut | FaultClass::LinkDown | FaultClass::RouteLost)
+                && [(a, b), (b, a)].iter().any(|link| fault.scope.links.contains(link))
+        };
+        let (id, _) = self.all.iter().rfind(|(_, fault)| separates(fault))?;
         Some((*id, self.ends.get(id).copied().unwrap_or(Instant::MAX)))
     }
 

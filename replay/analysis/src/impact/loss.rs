@@ -91,7 +91,7 @@ impl LossCauses {
         // Any other replica that stayed within reach would have been elected instead.
         for &other in replicas.iter().filter(|replica| **replica != leader) {
             let stop = state.faults.last_stop(other).and_then(|stop| Some((stop.fault?, stop.until)));
-            let cut = state.faults.last_cut((state.host(other), state.host(leader)));
+            let cut = state.faults.last_cut(state.host(other), state.host(leader));
             for (fault, until) in [stop, cut].into_iter().flatten() {
                 if until >= *crashed {
                     faults.push(fault);
@@ -247,7 +247,7 @@ impl LossCauses {
 fn separating(previous: ProcessId, new: ProcessId, state: &State) -> Vec<(FaultId, Instant)> {
     let current = Diagnosis::new(state).quorum_faults(previous).into_iter().chain(state.cut(previous, new));
     let stops = [previous, new].into_iter().filter_map(|broker| state.faults.last_stop(broker));
-    let earlier = state.faults.last_cut((state.host(new), state.host(previous)));
+    let earlier = state.faults.last_cut(state.host(new), state.host(previous));
     current
         .map(|fault| (fault, Instant::MAX))
         .chain(earlier)

@@ -45,8 +45,11 @@ fn spellings(seed: u64) -> ([String; 2], u64) {
     let pair = match random.below(8) {
         0..3 => [cut, format!("partition {a} {b} mode={mode}")],
         3 | 4 => [cut, format!("cut {a} to {b} mode={mode} for {seconds}s; cut {b} to {a} mode={mode}")],
-        // Nothing listens on this port, so the direction and the mode make no difference.
-        5 => [format!("cut {a} {b} ports=4444"), format!("cut {a} to {b} ports=4444 mode={mode}")],
+        // No broker listens on this port, so the direction and the mode make no difference.
+        5 => [
+            "cut broker1 broker2 ports=zk-client".to_owned(),
+            format!("cut broker1 to broker2 ports=zk-client mode={mode}"),
+        ],
         6 => [format!("cut {a} {b}"), format!("flap {a} {b} down={}s up=1s", seconds + 1)],
         _ => [format!("pause {server}"), format!("gc {server} pause={}s period={}s", seconds + 1, seconds + 2)],
     };
@@ -95,14 +98,22 @@ fn check(question: &Question) -> Checked {
     ensure!(status == other_status, "`{}`, but with `{second}`: `{}`", answer.headline(), respelt.headline());
 
     let [blame, other_blame] = [answer, &respelt].map(blame);
-    ensure!(blame == other_blame, "the blame is {blame:?}, but with `{second}` {other_blame:?}");
+    // Observations do not show when a flapping link is down, so its chain may end at another condition.
+    let is_same = blame.faults == other_blame.faults && (blame.id == other_blame.id || second.starts_with("flap"));
+    ensure!(is_same, "the blame is {blame:?}, but with `{second}` {other_blame:?}");
     Ok(Outcome::Holds)
 }
 
-/// Returns the id of the main cause, and the start of each fault that it blames.
-fn blame(answer: &Answer) -> Option<(String, BTreeSet<u64>)> {
-    let cause = list(&answer.summary()["causes"]).first()?;
+/// The id of a run's main cause, and the start of each fault that it blames, in ms. Both are empty without a cause.
+#[derive(Debug, Default)]
+struct Blame {
+    id: String,
+    faults: BTreeSet<u64>,
+}
+
+fn blame(answer: &Answer) -> Blame {
+    let Some(cause) = list(&answer.summary()["causes"]).first() else { return Blame::default() };
     let words = word(&cause["text"]).split(|c: char| !c.is_alphanumeric());
     let ids = words.filter_map(|word| word.strip_prefix('f')?.parse().ok());
-    Some((word(&cause["id"]).to_owned(), ids.filter_map(|id| answer.start_ms(id)).collect()))
+    Blame { id: word(&cause["id"]).to_owned(), faults: ids.filter_map(|id| answer.start_ms(id)).collect() }
 }

@@ -41,6 +41,11 @@ const CORRECTIONS: &[Correction] = &[
         },
     },
     Correction {
+        version: Version([0, 1, 6]),
+        entry: "is `DEGRADED` because it tested nothing",
+        explains: |change| change.old.status.verdict == "pass" && has_effect(&change.new, "untested-faults"),
+    },
+    Correction {
         version: Version([0, 1, 5]),
         entry: "misses limits on outages, availability and failed sends",
         explains: |change| {

@@ -25,9 +25,9 @@ pub(super) const AFTER_SILENCE: Span = Span::from_secs(36);
 
 /// Returns `None` if a client can connect to a broker, and otherwise the time that it may need to reconnect afterwards.
 pub(super) fn barrier(client: ProcessId, broker: ProcessId, state: &State) -> Option<Span> {
-    let (from, to) = (state.host(client), state.host(broker));
-    let is_cut = |link| state.faults.last_cut(link).is_some_and(|(_, until)| until > state.now);
-    if !state.is_running(client) || state.cut(client, broker).is_some() || is_cut((from, to)) || is_cut((to, from)) {
+    let cut = state.faults.last_cut(state.host(client), state.host(broker));
+    let is_cut = cut.is_some_and(|(_, until)| until > state.now);
+    if !state.is_running(client) || state.cut(client, broker).is_some() || is_cut {
         return Some(AFTER_SILENCE);
     }
     let is_silent = matches!(state.absent.get(&broker)?, Absence::PowerLoss | Absence::Paused);
