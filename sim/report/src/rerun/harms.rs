@@ -25,7 +25,8 @@ use crate::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status}
 use crate::result::class::{self, Class, Classification};
 use crate::result::effects::violations;
 use crate::result::gates::Gates;
-use crate::result::{RunResult, failed_symptom, open_outages, stated};
+use crate::result::limits::FAIL_ON_DEGRADED;
+use crate::result::{RunResult, failed_symptom, failure, open_outages, stated};
 
 /// Number of other seeds that must have the harm with the bug and not without it, while none shows the opposite. A
 /// mere shift of the timing does that at most once in 2^4 times.
@@ -128,6 +129,14 @@ impl Measure {
 
     /// Returns the largest amount that is not worth a rerun in this run.
     fn tolerated(self, result: &RunResult) -> u64 {
+        // A long wait without a known cause points to a bug, even if the run passes.
+        let is_unexplained = |cause: &Cause| {
+            cause.id == CauseId::Stuck && cause.explains == self.symptom() && cause.duration > MAX_PASSING_OUTAGE
+        };
+        if self.is_stall() && result.causes.iter().any(is_unexplained) {
+            return MAX_PASSING_OUTAGE.as_ns();
+        }
+
         // A passing run has no warning, but reports the records that a failover repeats.
         if result.status() == Status::Pass {
             return if self == Self::Reread && !result.moves.is_empty() { 0 } else { u64::MAX };
@@ -142,11 +151,19 @@ impl Measure {
         };
         let tolerated = limit.map_or(usual, |limit| limit.min(usual)).as_ns();
         // An expectation may have a stricter limit.
-        if failed_symptom(result) == Some(self.symptom()) {
-            tolerated.min(self.of(result).value / 2)
-        } else {
-            tolerated
-        }
+        if self.has_failed(result) { tolerated.min(self.of(result).value / 2) } else { tolerated }
+    }
+
+    /// Returns whether the limit that fails the command is about this harm.
+    fn has_failed(self, result: &RunResult) -> bool {
+        let failed = match result.missed_gates().first() {
+            // That gate leaves the verdict as it is, so no finding stands for it.
+            Some((FAIL_ON_DEGRADED, _)) => failure::symptom_of_gate(FAIL_ON_DEGRADED, result),
+            _ => failed_symptom(result),
+        };
+        // An expectation files the records that are read again under the reads.
+        failed == Some(self.symptom())
+            || self == Self::Reread && failed == Some(Symptom::ConsumerDelay) && !result.moves.is_empty()
     }
 
     const fn symptom(self) -> Symptom {
@@ -259,14 +276,16 @@ fn add(harm: Notable, bugs: Vec<Defect>, rerun: &RunResult, result: &mut RunResu
         cause.fix = cause_fix;
         result.causes.insert(last.map_or(result.causes.len(), |index| index + 1), cause);
     }
-    if earlier.is_some() {
-        return;
+
+    // A limit on another figure may be met through the timing alone.
+    let passes = !rerun.gates().rejects(rerun.status());
+    if passes && measure.has_failed(result) && class::is_needed(result) && class::of(result).is_none() {
+        let evidence = format!("the same run passes without {names}, and other seeds agree");
+        class::set(result, Classification::new(Class::KafkaBug, evidence));
     }
 
-    let passes = !rerun.gates().rejects(rerun.status());
-    if passes && class::is_needed(result) && class::of(result).is_none() {
-        let evidence = format!("with {names} fixed, the same run passes, and other seeds agree");
-        class::set(result, Classification::new(Class::KafkaBug, evidence));
+    if earlier.is_some() {
+        return;
     }
     result.bugs.extend(&bugs);
     result.bug_harms.push(BugHarm { bugs, symptom, text, fix, passes });

@@ -5,6 +5,7 @@
 mod agreement;
 mod audit;
 mod blame;
+mod class;
 mod conservation;
 mod files;
 mod fix;
@@ -44,9 +45,10 @@ struct Tally {
     failed: u64,
 }
 
-const PROPERTIES: [Property; 8] = [
+const PROPERTIES: [Property; 9] = [
     ("gates", gates::check),
     ("fix", fix::check),
+    ("class", class::check_line),
     ("blame", blame::check_blamed),
     ("story", blame::check_story),
     ("one-answer", agreement::check),
@@ -58,6 +60,18 @@ const PROPERTIES: [Property; 8] = [
 #[test]
 fn the_program_does_not_contradict_itself() {
     fuzz(property_seeds(24, 96), Question::generate, &PROPERTIES);
+}
+
+#[test]
+fn no_single_setting_helps_a_run_whose_class_excuses_the_cluster() {
+    let properties: [Property; 3] =
+        [("class", class::check_line), ("excuse", class::check_excuse), ("fix", fix::check)];
+    fuzz(property_seeds(4, 32), class::question, &properties);
+}
+
+#[test]
+fn no_single_setting_helps_an_excused_run_with_any_faults() {
+    fuzz(property_seeds(2, 16), |seed| Question::generate_as("excuses", seed), &[("excuse", class::check_excuse)]);
 }
 
 #[test]
@@ -140,7 +154,7 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
     let only = env::var_os("ANSWERS_ONLY").map(|names| names.to_string_lossy().into_owned());
     let is_selected = |name: &str| only.as_ref().is_none_or(|only| only.split(',').any(|wanted| wanted == name));
     let mut tallies: BTreeMap<&str, Tally> = BTreeMap::new();
-    let (mut red, mut with_cause, mut with_fix) = (0, 0, 0);
+    let (mut red, mut with_cause, mut with_class, mut with_fix) = (0, 0, 0, 0);
 
     for seed in seeds.clone() {
         let question = generate(seed);
@@ -156,6 +170,7 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
         if answer.is_red() {
             red += 1;
             with_cause += u64::from(answer.cause().is_some());
+            with_class += u64::from(class::of(&answer).is_some());
             with_fix += u64::from(fix::works(&question, &answer));
         }
 
@@ -177,7 +192,7 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
         }
     }
 
-    println!("seeds {seeds:?}: {red} red, {with_cause} of them with a cause, {with_fix} with a working fix");
+    println!("seeds {seeds:?}: {red} red, {with_cause} with a cause, {with_class} with a class, {with_fix} with a working fix");
     for (name, Tally { applied, failed }) in &tallies {
         println!("{name}: {failed} counterexamples in {applied} cases");
     }
@@ -185,6 +200,8 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
     if seeds.count() >= 24 {
         assert!(tallies.values().all(|tally| tally.applied > 0), "a property applied to no case");
         assert!(with_cause * 4 >= red * 3, "too few red runs have a cause");
+        // The aim is 95 %. In a small sample, one more run may lack a class.
+        assert!((with_class + 1) * 100 >= red * 95, "too few red runs have a class");
         // Most random faults outlast any setting, so only about one red run in ten has a working fix.
         assert!(red < 30 || with_fix > 0, "no red run has a working fix");
     }

@@ -188,8 +188,8 @@ impl RecordLedger {
         }
     }
 
-    /// Returns the last time before a move at which another cluster served a client. No offset can be synced from a cluster
-    /// that is gone.
+    /// Returns the last time before a move at which another cluster served a client. No offset can be synced from a
+    /// cluster that is gone.
     fn last_activity_elsewhere(&self, stay: &Stay<'_>) -> Instant {
         let writes = self.arrivals.iter().map(|arrival| (arrival.cluster, arrival.at));
         let reads = self.deliveries.iter().map(|delivery| (self.cluster_of(delivery.consumer), delivery.at));
@@ -197,7 +197,7 @@ impl RecordLedger {
         before.map(|(_, at)| at).max().unwrap_or(stay.since)
     }
 
-    /// Returns the time at which an application first committed an offset of a partition's counterpart in another cluster.
+    /// Returns the time of an application's first commit for a partition's counterpart in another cluster.
     fn first_commit_elsewhere(&self, stay: &Stay<'_>, partition: TopicPartition) -> Option<Instant> {
         let original = TopicPartition { topic: partition.topic.original(), ..partition };
         let others =

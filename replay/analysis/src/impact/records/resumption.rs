@@ -10,7 +10,7 @@ use faultline_types::options::OptionValue;
 use faultline_types::time::Span;
 
 use crate::impact::state::State;
-use crate::timeline::{about, grouped, many};
+use crate::timeline::{about, many};
 
 /// Allowance for the group's own commit interval, and for the requests of a round of checkpoints.
 const SLACK: Span = Span::from_secs(10);
@@ -20,7 +20,7 @@ const SLACK: Span = Span::from_secs(10);
 pub(super) struct Resumption {
     /// Number of partitions that it reads.
     pub(super) partitions: u64,
-    /// The topic of each partition without a committed offset, and the age of the group's first commit for its original.
+    /// The topic of each partition without a committed offset, and the age of the first commit for its original.
     pub(super) resets: Vec<(Topic, Option<Span>)>,
     /// Whether the log did not have a committed offset.
     pub(super) was_out_of_range: bool,
@@ -73,28 +73,34 @@ pub(super) fn explain(consumer: ProcessId, resumption: &Resumption, state: &Stat
             }
         }
         (None, false) => {
+            let mut sentences = Vec::new();
             // An offset sync may lag by `offset.lag.max` records in each partition, however old they are.
             let older = resumption.reread_ages.iter().filter(|age| **age > round).count() as u64;
-            let mut text = if older > (connect.offset_lag_max + 1).saturating_mul(resumption.partitions) {
-                format!(
-                    "Its synced offsets were older than the mirror's settings explain: it had read {} of those records over {} \
-                     earlier.",
-                    grouped(older),
+            if older > (connect.offset_lag_max + 1).saturating_mul(resumption.partitions) {
+                sentences.push(format!(
+                    "The synced offsets of group {group} were older than the mirror's settings explain: it repeated {} \
+                     that it had read over {} earlier.",
+                    many(older, "record"),
                     about(round)
-                )
+                ));
+            } else if !resumption.reread_ages.is_empty() {
+                let lag = connect.offset_lag_max;
+                sentences.push(format!("Synced offsets trail the group ({intervals}, offset.lag.max={lag})."));
             } else {
-                format!("Synced offsets trail the group ({intervals}, offset.lag.max={}).", connect.offset_lag_max)
-            };
+                sentences.push(format!("Group {group} resumed from its synced offsets."));
+            }
+
             if !scenario.workload.stands_by && !mirror.keeps_names() {
-                text += " Its offsets in remote topics are not translated back to the original topics.";
+                sentences
+                    .push("Its offsets in remote topics are not translated back to the original topics.".to_owned());
             }
             if !resumption.resets.is_empty() && config.auto_offset_reset == OffsetReset::Latest {
                 let cluster = &scenario.cluster_name;
-                text += &format!(
-                    " The topics that producers write in {cluster} have no synced offsets, so {policy} applied."
-                );
+                sentences.push(format!(
+                    "The topics that producers write in {cluster} have no synced offsets, so {policy} applied."
+                ));
             }
-            text
+            sentences.join(" ")
         }
     }
 }

@@ -25,6 +25,8 @@ pub(super) enum Reason {
         evidence: String,
         /// Whether the clients that stayed connected met the limit.
         others_pass: bool,
+        /// Whether `--max-outage-outside` would judge the run as those clients saw it.
+        has_better_gate: bool,
     },
     /// The run passes without the faults that only degrade a link, a disk or a CPU.
     Degradation,
@@ -39,6 +41,22 @@ impl Reason {
             Self::Excess(excess) => excess.domain.is_none(),
             Self::Client { .. } | Self::Degradation => true,
             Self::Tolerable => false,
+        }
+    }
+
+    /// Returns the command or flag that leads further if no setting helps, as a sentence.
+    pub(super) fn next_step(&self) -> Option<&'static str> {
+        match self {
+            Self::Excess(Excess { domain: Some(_), .. }) => {
+                Some("`sim audit` searches for the changes that survive such a failure.")
+            }
+            Self::Client { has_better_gate: true, others_pass: true, .. } => {
+                Some("To leave out such clients, use --max-outage-outside.")
+            }
+            Self::Client { has_better_gate: true, .. } => {
+                Some("To search a fix for the other clients, use --max-outage-outside.")
+            }
+            _ => None,
         }
     }
 }
@@ -62,7 +80,7 @@ pub(super) struct Evidence<'a> {
 }
 
 impl Evidence<'_> {
-    /// Explains the figures that failed. One without an excuse decides, since it needs a change whatever the others are.
+    /// Explains the figures that failed. One without an excuse decides, since it needs a change in any case.
     pub(super) fn reason(&self, missed: &[Figure]) -> Reason {
         let mut reasons = Vec::from_iter(missed.iter().map(|figure| self.reason_of(*figure)));
         assert!(!reasons.is_empty(), "a figure has failed");
@@ -84,8 +102,8 @@ impl Evidence<'_> {
         let no_producer = if figure == Figure::ReadOutageNs { Span::ZERO } else { harm(self.result).no_producer };
         let outage = longest.map_or(Span::ZERO, |stall| stall.length).max(no_producer);
 
-        // An outage that never ended exceeds every limit, and a count has no limit on time. Then a stall is harmless if it
-        // is much shorter than the longest.
+        // An outage that never ended exceeds every limit, and a count has no limit on time. Then a stall is harmless
+        // if it is much shorter than the longest.
         let stated = self.goal.max_length(figure);
         let limit = stated.filter(|limit| *limit < outage).unwrap_or_else(|| MAX_PASSING_OUTAGE.min(outage / 2));
 
@@ -102,14 +120,14 @@ impl Evidence<'_> {
         if no_producer > limit && no_producer == outage {
             let evidence =
                 format!("no producer was running for {}, which no cluster can make up for", about(no_producer));
-            return Reason::Client { evidence, others_pass: false };
+            return Reason::Client { evidence, others_pass: false, has_better_gate: false };
         }
         match longest {
             // Either the client's absence alone exceeds the limit, or the rest of every stall meets it.
             Some(stall)
                 if stall.length - self.while_present(stall) > limit || stall.length > limit && own_length <= limit =>
             {
-                self.of_client(stall, own_length, stated)
+                self.of_client(figure, stall, own_length)
             }
             _ => Reason::Tolerable,
         }
@@ -147,7 +165,8 @@ impl Evidence<'_> {
     }
 
     /// Describes a stall of an absent client. `others` is the longest stall of a client while it was connected.
-    fn of_client(&self, stall: &ClientStall, others: Span, limit: Option<Span>) -> Reason {
+    fn of_client(&self, figure: Figure, stall: &ClientStall, others: Span) -> Reason {
+        let limit = self.goal.max_length(figure);
         let state = if self.downtime(stall) > stall.cut_off { "down or paused" } else { "cut off or reconnecting" };
         let absent = about(stall.length - self.while_present(stall));
         let mut evidence = format!(
@@ -163,7 +182,12 @@ impl Evidence<'_> {
         if limit.is_some_and(|limit| others > limit) {
             evidence += ", which misses the limit too";
         }
-        Reason::Client { evidence, others_pass: limit.is_some_and(|limit| others <= limit) }
+
+        // A cut between two of three sites has no outside, so that gate does not always leave the client out.
+        let others_pass = limit.is_some_and(|limit| others <= limit);
+        let outside = harm(self.result).outside.filter(|outside| !outside.is_open && outside.length < stall.length);
+        let agrees = outside.zip(limit).is_some_and(|(outside, limit)| (outside.length <= limit) == others_pass);
+        Reason::Client { evidence, others_pass, has_better_gate: figure == Figure::WriteOutageNs && agrees }
     }
 }
 
@@ -194,35 +218,34 @@ pub(super) fn by_fix(found: &[Fix], missed: &[Figure]) -> Option<Classification>
         } else {
             many(fix.other_seeds + 1, "seed")
         };
-        return Some(Classification::new(
-            Class::Weakness,
-            format!("after a change of it, the same faults pass with {seeds}"),
-        ));
+        let evidence = format!("a tested change makes the same faults pass with {seeds}");
+        return Some(Classification::new(Class::Weakness, evidence));
     }
 
     let gain =
         changes.find_map(|fix| fix.gains.iter().find(|gain| missed.contains(&gain.figure) && gain.meets_limit()))?;
-    Some(Classification::new(Class::Weakness, format!("a change of it removes one of the failures ({})", gain.text())))
+    Some(Classification::new(Class::Weakness, format!("a tested change meets one of the limits ({})", gain.text())))
 }
 
 /// Returns the class that follows from the measured reason and the test of single settings.
-pub(super) fn by_reason(reason: Reason, singles: Singles, missed: &[Figure]) -> Classification {
+pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
     const ONE_PASSES: &str = "one setting makes the same faults pass with 5 seeds";
 
-    let (class, evidence) = match &reason {
+    let (class, evidence) = match reason {
         Reason::Excess(excess) => match &excess.domain {
             Some(domain) => (Class::Weakness, format!("through the failure of {domain} alone, {}", excess.text())),
             None => (Class::BeyondDesign, excess.text()),
         },
         Reason::Client { evidence, .. } => (Class::ClientCutOff, evidence.clone()),
         Reason::Degradation => {
-            let evidence = "the run passes without the faults that only degrade a link, a disk or a CPU, from which Kafka \
-                            does not fail over";
+            let evidence = "the run passes without the faults that only degrade a link, a disk or a CPU, from which \
+                            Kafka does not fail over";
             (Class::BeyondDesign, evidence.to_owned())
         }
-        Reason::Tolerable => {
-            (Class::Weakness, "no lack of voters or replicas explains the failure, and no cut-off client".to_owned())
-        }
+        Reason::Tolerable => (
+            Class::Weakness,
+            "neither a lack of voters or replicas nor a cut-off client explains the failure".to_owned(),
+        ),
     };
 
     let tried = match singles {
@@ -235,16 +258,13 @@ pub(super) fn by_reason(reason: Reason, singles: Singles, missed: &[Figure]) -> 
             let reason = format!("{evidence}, but a setting may help and is untested, as {}", why.text());
             return Classification::not_established(reason);
         }
-        Singles::NonePasses(count) => none_passes(count),
+        Singles::NonePasses(count) => none_passes(count, reason.next_step()),
     };
 
     let no_change = match reason {
         Reason::Excess(_) => {
             Some(format!("Nothing needs changing, unless the cluster must survive such a failure. {tried}"))
         }
-        Reason::Client { others_pass: true, .. } if missed == [Figure::WriteOutageNs] => Some(format!(
-            "Nothing needs changing in the cluster. {tried} To leave out such clients, use --max-outage-outside."
-        )),
         Reason::Client { others_pass: true, .. } => Some(format!("Nothing needs changing in the cluster. {tried}")),
         // The degraded part needs a repair, and so do the connected clients that miss the limit.
         _ => None,
@@ -253,6 +273,10 @@ pub(super) fn by_reason(reason: Reason, singles: Singles, missed: &[Figure]) -> 
 }
 
 /// States that single settings were tried in vain.
-pub(super) fn none_passes(count: u64) -> String {
-    format!("No single setting makes this run pass ({count} tested).")
+pub(super) fn none_passes(count: u64, next_step: Option<&str>) -> String {
+    let text = format!("No single setting makes this run pass ({count} tested).");
+    match next_step {
+        Some(next_step) => format!("{text} {next_step}"),
+        None => text,
+    }
 }

@@ -27,8 +27,8 @@ const EVENTS_FACTOR: u64 = 4;
 /// The result of the experiments.
 pub(super) struct Classified {
     pub(super) classification: Classification,
-    /// The result of trying single settings, if the class needed it.
-    pub(super) singles: Option<Singles>,
+    /// The statement that no single setting helps, if all were tried in vain.
+    pub(super) no_setting: Option<String>,
 }
 
 impl Search<'_> {
@@ -38,7 +38,7 @@ impl Search<'_> {
         let by_fix = class::by_fix(found, missed);
         let without_singles = |reason: &str| Classified {
             classification: by_fix.clone().unwrap_or_else(|| Classification::not_established(reason)),
-            singles: None,
+            no_setting: None,
         };
 
         if missed.contains(&Figure::Violations) {
@@ -53,7 +53,7 @@ impl Search<'_> {
             return without_singles("reruns cannot compare the check that failed");
         };
         if let Some(classification) = by_fix.clone().filter(|_| found.iter().any(Fix::always_passes)) {
-            return Classified { classification, singles: None };
+            return Classified { classification, no_setting: None };
         }
 
         // A partial fix has settled the class, but one setting may still make the whole command pass.
@@ -65,12 +65,16 @@ impl Search<'_> {
         let singles = self.try_singles(figure, reason.is_excuse(), found);
         let classification = match by_fix {
             Some(classification) if !matches!(singles, Singles::OnePasses) => classification,
-            _ => class::by_reason(reason, singles, missed),
+            _ => class::by_reason(&reason, singles),
         };
 
         // An operator's change of procedure is a change too.
         let no_change = classification.no_change.filter(|_| found.iter().all(|fix| !fix.unmet.is_empty()));
-        Classified { classification: Classification { no_change, ..classification }, singles: Some(singles) }
+        let no_setting = match singles {
+            Singles::NonePasses(count) => Some(class::none_passes(count, reason.next_step())),
+            Singles::OnePasses | Singles::Untested(_) => None,
+        };
+        Classified { classification: Classification { no_change, ..classification }, no_setting }
     }
 
     /// Repeats the run to count its failed servers, and explains the figures that failed.

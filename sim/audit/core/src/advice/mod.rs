@@ -41,7 +41,6 @@ use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
-use self::class::Singles;
 pub use self::cluster::{Server, with_server};
 use self::figure::{Figure, Shift};
 use self::search::search;
@@ -59,8 +58,9 @@ pub struct Fixes {
     untested: Vec<(Untested, BTreeSet<String>)>,
     /// The class of a run that fails its command.
     class: Option<Classification>,
-    /// The result of trying single settings for the class.
-    singles: Option<Singles>,
+    /// The statement that no single setting helps, if all were tried in vain.
+    no_setting: Option<String>,
+    /// Number of further reruns that the class took.
     class_reruns: u32,
 }
 
@@ -166,8 +166,8 @@ impl Fixes {
 
     /// States that the search found nothing.
     fn none_found(&self) -> String {
-        if let Some(Singles::NonePasses(count)) = self.singles {
-            return class::none_passes(count);
+        if let Some(text) = &self.no_setting {
+            return text.clone();
         }
         match &self.notes()[..] {
             [] => "None found. No setting is known to address this cause.".to_owned(),

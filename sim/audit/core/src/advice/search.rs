@@ -114,8 +114,8 @@ pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budge
 
     // A known bug has given the run its class already.
     if class::is_needed(result) && class::of(result).is_none() {
-        let Classified { classification, singles } = search.classify(&targets, &mut found, budget);
-        (fixes.class, fixes.singles) = (Some(classification), singles);
+        let Classified { classification, no_setting } = search.classify(&targets, &mut found, budget);
+        (fixes.class, fixes.no_setting) = (Some(classification), no_setting);
         fixes.class_reruns = budget.runs - search.budget.runs;
     }
     Fixes { found, ..fixes }

@@ -1,7 +1,7 @@
 //! The single settings that are tried before a run counts as one that no setting helps.
 //!
 //! [`candidates`](super::candidates) follows the causes, and so knows only the timers that expired. A timer that was
-//! still running when the fault ended may be the fix too. These settings therefore depend only on the figure that failed.
+//! still running when the fault ended may be the fix too. So these settings depend only on the figure that failed.
 
 use faultline_analysis::impact::harm::Condition;
 use faultline_report::result::{RunResult, harm};
@@ -66,8 +66,8 @@ pub(super) fn on_path(figure: Figure, settings: &Settings<'_>, max_outage: Span)
     all
 }
 
-/// Returns the settings that buy availability with durability or with slower failovers. They are a poor first fix, but a
-/// failure that one of them survives is not beyond the cluster's design.
+/// Returns the settings that buy availability with durability or with slower failovers. They are a poor first fix, but
+/// a failure that one of them survives is not beyond the cluster's design.
 pub(super) fn trade_offs(figure: Figure, settings: &Settings<'_>, result: &RunResult) -> Vec<Single> {
     if is_loss(figure) {
         return Vec::new();
@@ -102,7 +102,7 @@ fn session(settings: &Settings<'_>) -> &'static str {
     if settings.scenario.is_kraft() { "broker.session.timeout.ms" } else { "zookeeper.session.timeout.ms" }
 }
 
-/// Returns a timer at its lowest value, and at half of both its value and `max_outage`. `None` if it is that low already.
+/// Returns a timer at its lowest value, and at half of both its value and `max_outage`. `None` if it is at its lowest.
 fn shorter(timer: Property, lowest: u64, settings: &Settings<'_>, max_outage: Span) -> Option<Single> {
     let lower = |ms| settings.lower(timer, ms).map(|setting| setting.with_risk(Some(FALSE_FAILURES.to_owned())));
     let half = max_outage.as_ms().min(*settings.numbers(timer).last()?) / 2;
