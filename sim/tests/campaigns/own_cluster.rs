@@ -260,7 +260,7 @@ fn a_gate_on_a_duration_gets_the_exact_pace_and_a_stored_campaign_keeps_its_own(
     assert_eq!(pace("--max-lost 0 --set replica.fetch.wait.max.ms=321"), (2, 321));
     assert_eq!(pace("--max-outage 10m"), (8, 500));
 
-    assert_contains(&fuzz("--max-lost 0 --out campaign"), &["1 of 1 schedule", "longer idle polls"]);
+    assert_contains(&fuzz("--max-lost 0 --out campaign -v"), &["1 of 1 schedule", "longer idle polls"]);
     assert_contains(&fuzz("--max-outage 10m --out campaign"), &["keeps its sparse pace"]);
     // The commands of that report name this file, which must repeat the stored run.
     let line = "fuzz campaign/campaign-scenario.yaml --seeds 8..9 --max-outage 10m --out again";

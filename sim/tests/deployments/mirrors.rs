@@ -54,7 +54,7 @@ fn a_copy_in_another_cluster_does_not_excuse_a_loss() {
     let crash = format!("run {FILES} --fault 'host-crash east at 20s forever' --fault 'fail-over west at 30s'");
     assert_contains(&sim(&format!("{crash} --max-lost 0"), false, 1), &["lost in", "another cluster has a copy of"]);
     // The abandoned cluster need not recover, and the mirror had copied all of its records.
-    assert_contains(&sim(&format!("{crash} --deny lost-everywhere"), false, 0), &["and writes resumed in west"]);
+    assert_contains(&sim(&format!("{crash} --deny lost-everywhere"), false, 0), &["took over with a copy of every"]);
     let cut_off = format!("{crash} --fault 'cut east west at 10s for 15s' --deny lost-everywhere");
     assert_contains(&sim(&cut_off, false, 1), &["another cluster has a copy of all but"]);
 }

@@ -21,18 +21,45 @@ pub fn report(
     results: &BTreeMap<u64, CaseResult>,
     repeat: impl Fn(u64) -> String,
 ) -> Result<String, SerializeError> {
-    report_scored(spec, &results.iter().map(|(seed, result)| (*seed, result.clone().into())).collect(), repeat)
+    let results = results.iter().map(|(seed, result)| (*seed, result.clone().into())).collect();
+    serialised(suite(spec, &results, repeat, |_| Vec::new()))
 }
 
-/// Like [`report`], with all metrics of each case.
+/// Like [`report`], with the campaign's first block and with the results of its reruns.
 ///
 /// # Errors
 /// The report cannot be serialised as XML.
-pub fn report_scored(
+pub fn of_campaign(campaign: &super::report::Report<'_>) -> Result<String, SerializeError> {
+    let of_reruns = |case: &ScoredCase| {
+        let Some(seed) = campaign.group_of(case).map(|group| group.smallest) else { return Vec::new() };
+        // Only the smallest seed of a group is rerun.
+        let source = if seed == case.seed { String::new() } else { format!("(seed {seed}) ") };
+        let mut lines = Vec::new();
+        if case.cause().is_none() {
+            lines.extend(campaign.causes.get(&seed).map(|cause| format!("cause {source}{cause}")));
+        }
+        lines.extend(campaign.fixes.get(&seed).into_iter().flatten().map(|fix| format!("fix {source}{fix}")));
+        lines
+    };
+
+    let mut suite = suite(campaign.spec, campaign.results, |seed| campaign.provenance.command(seed), of_reruns);
+    suite.set_system_out(campaign.first_block());
+    serialised(suite)
+}
+
+fn serialised(suite: TestSuite) -> Result<String, SerializeError> {
+    let mut report = Report::new("faultline");
+    report.add_test_suite(suite);
+    report.to_string()
+}
+
+/// Returns one test case per seed. `of_reruns` returns the lines that follow the cause of a failure.
+fn suite(
     spec: &Spec,
     results: &BTreeMap<u64, ScoredCase>,
     repeat: impl Fn(u64) -> String,
-) -> Result<String, SerializeError> {
+    of_reruns: impl Fn(&ScoredCase) -> Vec<String>,
+) -> TestSuite {
     let suite_name = match spec.configuration {
         Configuration::AsWritten => format!("sim survey {}", spec.name),
         _ => format!("sim fuzz {} ({})", spec.name, spec.profile_word()),
@@ -51,14 +78,13 @@ pub fn report_scored(
             };
             status.set_type(failure.law.as_str());
             status.set_message(result.allowed_headline().unwrap_or_else(|| result.marked(&failure.what)));
-            let lines = [
-                Some(failure.what.clone()),
-                result.cause().map(|cause| format!("cause {}", cause.text)),
-                result.refusal().map(|reason| format!("bugs {reason}")),
-                Some(format!("repeat {}", repeat(result.seed))),
-                failure.replay.as_ref().map(|file| format!("replay {file}")),
-            ];
-            status.set_description(lines.into_iter().flatten().map(|line| line + "\n").collect::<String>());
+            let mut lines = vec![failure.what.clone()];
+            lines.extend(result.cause().map(|cause| format!("cause {}", cause.text)));
+            lines.extend(of_reruns(result));
+            lines.extend(result.refusal().map(|reason| format!("bugs {reason}")));
+            lines.push(format!("repeat {}", repeat(result.seed)));
+            lines.extend(failure.replay.as_ref().map(|file| format!("replay {file}")));
+            status.set_description(lines.join("\n") + "\n");
             status
         });
         let mut case = TestCase::new(format!("seed {}", result.seed), status);
@@ -80,7 +106,5 @@ pub fn report_scored(
         case.set_classname(suite_name.as_str());
         suite.add_test_case(case);
     }
-    let mut report = Report::new("faultline");
-    report.add_test_suite(suite);
-    report.to_string()
+    suite
 }

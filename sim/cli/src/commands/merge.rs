@@ -84,6 +84,8 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     };
     let request = Request { spec, origin, repeat, notice, inputs };
     let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
+    // `sim merge` has no `--verbose`, and is often the only report on its shards.
+    session.is_verbose = true;
     let ran = triage(&mut session, &request.spec, limits);
     session.finish(ran, &args.outputs, &request.spec, &unchecked(&base, request.spec.configuration))
 }

@@ -123,6 +123,7 @@ pub(crate) fn survey(args: &SurveyArgs, invocation: &Invocation) -> Result<Exit,
     }
 
     let mut session = Session::new(&args.outputs, &request, &swarm.base, None, *gates, jobs)?;
+    session.is_verbose = args.laws;
     let stop = threads::interruptible()?;
     let ran = match &job {
         Some(job) => kubernetes::run(job, jobs, &mut session, &stop),

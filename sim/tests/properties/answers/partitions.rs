@@ -23,6 +23,9 @@ struct State {
     isr: Vec<u64>,
 }
 
+/// The output of `replay --at`, by partition. One of which no broker has a log is not listed.
+type Board<'a> = BTreeMap<&'a str, State>;
+
 /// Counts the comparisons, by the kind of state that they met.
 type Coverage = BTreeMap<&'static str, u64>;
 
@@ -79,31 +82,36 @@ fn check(question: &Question, coverage: &mut Coverage) -> Result<(), String> {
     let boards = Vec::from_iter(printed.split("\nAt ").skip(1));
     ensure!(boards.len() == moments.len(), "replay: {}", all_output(&replay));
 
-    for (at, board) in moments.into_iter().zip(boards) {
-        compare(&page, at, &states_of_board(board), coverage).map_err(|why| format!("at {at} ms, {why}"))?;
+    for compare in [compare_views, compare_lanes] {
+        for (at, board) in moments.iter().zip(&boards) {
+            compare(&page, *at, &states_of_board(board), coverage).map_err(|why| format!("at {at} ms, {why}"))?;
+        }
     }
     Ok(())
 }
 
-fn compare(page: &Value, at: i64, board: &BTreeMap<&str, State>, coverage: &mut Coverage) -> Result<(), String> {
-    let mut count = |kind, is_met: bool| {
-        if is_met {
-            *coverage.entry(kind).or_default() += 1;
-        }
-    };
-    // A partition of which no broker has a log is not listed.
-    let absent = State::default();
+fn count(coverage: &mut Coverage, kind: &'static str, is_met: bool) {
+    if is_met {
+        *coverage.entry(kind).or_default() += 1;
+    }
+}
 
+fn compare_views(page: &Value, at: i64, board: &Board<'_>, coverage: &mut Coverage) -> Result<(), String> {
+    let absent = State::default();
     for scene in list(&page["header"]["scenes"]) {
         for partition in list(&scene["partitions"]) {
             let name = word(&partition["name"]);
             let (shown, expected) = (state_of_view(page, partition, at), board.get(name).unwrap_or(&absent));
             ensure!(shown == *expected, "the replica view of {name} has {shown:?}, and the replay {expected:?}");
-            count("replica view", true);
-            count("split brain", scene["id"] == "split-brain");
+            count(coverage, "replica view", true);
+            count(coverage, "split brain", scene["id"] == "split-brain");
         }
     }
+    Ok(())
+}
 
+fn compare_lanes(page: &Value, at: i64, board: &Board<'_>, coverage: &mut Coverage) -> Result<(), String> {
+    let absent = State::default();
     for lane in list(&page["partitions"]) {
         let name = word(&lane["name"]);
         let expected = board.get(name).unwrap_or(&absent);
@@ -122,9 +130,9 @@ fn compare(page: &Value, at: i64, board: &BTreeMap<&str, State>, coverage: &mut 
             shown == newest.map(|(epoch, leader)| (*epoch, leader.as_str())) && isr == expected.isr,
             "the lane of {name} has {interval}, and the replay {expected:?}"
         );
-        count("lane", true);
-        count("no leader", expected.leaders.is_empty());
-        count("two leaders", expected.leaders.len() > 1);
+        count(coverage, "lane", true);
+        count(coverage, "no leader", expected.leaders.is_empty());
+        count(coverage, "two leaders", expected.leaders.len() > 1);
     }
     Ok(())
 }
@@ -157,7 +165,7 @@ fn moments(page: &Value, seed: u64) -> Vec<i64> {
 }
 
 /// Parses lines such as `partition    topic-0-0: broker2 (epoch 0) and broker4 (epoch 2), ISR 4,3; LEO/HW ...`.
-fn states_of_board(board: &str) -> BTreeMap<&str, State> {
+fn states_of_board(board: &str) -> Board<'_> {
     let mut states = BTreeMap::new();
     for line in board.lines().filter_map(|line| line.strip_prefix("  partition    ")) {
         let (name, rest) = line.split_once(": ").expect("the generated clusters have few partitions");

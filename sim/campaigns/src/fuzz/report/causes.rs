@@ -61,10 +61,10 @@ pub(super) fn extents(groups: &[Group], replays: Replays<'_>) -> BTreeMap<u64, E
     groups.iter().filter(|group| group.law != PANIC).filter_map(extent).collect()
 }
 
-/// Returns the lines under `Fix` that `sim run` prints for the smallest seed of each of the largest groups. A violated
+/// Returns the lines under `Fix` that `sim run` prints for the smallest seed of each of the first groups. A violated
 /// invariant has its known bug instead.
 pub(super) fn fixes(
-    groups: &[Group],
+    groups: &[&Group],
     results: &BTreeMap<u64, ScoredCase>,
     gates: &Gates,
     budget: Budget,
@@ -91,8 +91,8 @@ pub(super) fn fixes(
         }
         Some((group.smallest, fixes))
     };
-    let largest: Vec<&Group> = groups.iter().filter(|group| is_limit(&group.law)).take(MAX_ADVISED).collect();
-    with_threads(jobs, || largest.into_par_iter().filter_map(advise).collect())
+    let advised: Vec<&Group> = groups.iter().copied().filter(|group| is_limit(&group.law)).take(MAX_ADVISED).collect();
+    with_threads(jobs, || advised.into_par_iter().filter_map(advise).collect())
 }
 
 /// Returns the plan for a rerun, or the reason why none may start.

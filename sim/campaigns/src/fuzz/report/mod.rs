@@ -21,6 +21,7 @@ use faultline_report::recording::shrinking::beyond_real_hosts;
 use faultline_report::result::gates::{as_typed, is_gate};
 use faultline_report::text::command::command;
 use faultline_scenario::budget;
+use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::swarm::Configuration;
 use faultline_types::time::Span;
 use serde_json::json;
@@ -49,8 +50,10 @@ pub struct Report<'a> {
     pub impacts: &'a Impacts<'a>,
     /// The build and the repeat command of each seed.
     pub provenance: &'a Provenance<'a>,
-    /// Remarks on a stored scenario and on results of other builds.
+    /// Remarks on the campaign's limits, on a stored scenario and on results of other builds.
     pub notices: Vec<String>,
+    /// Remarks on the smaller cluster and load that stood for the given ones.
+    pub sampling: Vec<String>,
     /// The finished cases by seed.
     pub results: &'a BTreeMap<u64, ScoredCase>,
     /// The allowed bugs that occurred.
@@ -65,6 +68,27 @@ pub struct Report<'a> {
     pub minimal: Option<Minimal>,
     /// Whether the command ended early. A preliminary report says so too, since it remains only in that case.
     pub is_interrupted: bool,
+}
+
+impl Report<'_> {
+    /// Formats the first block, which the terminal, the page and the JUnit report share. The terminal prints its two
+    /// parts one by one, around the reruns.
+    pub fn first_block(&self) -> String {
+        self.impacts.opening() + &self.closing()
+    }
+
+    /// Formats the part of the first block that needs reruns.
+    pub fn closing(&self) -> String {
+        let worst = self.impacts.worst_group(&self.summary.groups).map(|group| group.smallest);
+        let fix = worst.and_then(|seed| Some(format!("(seed {seed}) {}", self.fixes.get(&seed)?.first()?)));
+        self.impacts.closing(fix)
+    }
+
+    /// Returns the group of a case's failure.
+    pub(super) fn group_of(&self, case: &ScoredCase) -> Option<&Group> {
+        let failure = case.failure.as_ref()?;
+        self.summary.groups.iter().find(|group| group.law == failure.law && group.signature == failure.signature)
+    }
 }
 
 /// Throughput of this process. Cases finished by an earlier campaign are not counted.
@@ -96,11 +120,19 @@ pub struct Covered {
     code: Option<Code>,
     /// A sentence on what the schedules did, which a campaign without failures prints.
     schedules: Option<String>,
+    /// The limit of `--max-outage-outside`, which is part of the scenario.
+    max_outage_outside: Option<Span>,
 }
 
 /// Describes what a campaign exercised.
 pub fn covered(spec: &Spec, summary: &Summary) -> Covered {
-    Covered { code: spec.base().ok().and_then(|base| Code::of(&base)), schedules: describe_schedules(spec, summary) }
+    let base = spec.base().ok();
+    let gate = base.iter().flat_map(FigureBound::all).find(FigureBound::is_outside_gate);
+    Covered {
+        code: base.as_ref().and_then(Code::of),
+        schedules: describe_schedules(spec, summary),
+        max_outage_outside: gate.map(|gate| Span::from_ns(gate.bound.max)),
+    }
 }
 
 /// Describes in a sentence how far the schedules went; `None` if they reached no state of a cluster.
@@ -132,7 +164,8 @@ fn describe_schedules(spec: &Spec, summary: &Summary) -> Option<String> {
 }
 
 /// Formats the text report. Replay files are in `dir`. The extra text in `more` is printed before the failures.
-pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> String {
+/// `verbose` adds the notes on sampling.
+pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str, verbose: bool) -> String {
     let Report { spec, summary, speed, .. } = *report;
     let mut out = String::new();
     let noun = case_noun(spec);
@@ -153,6 +186,13 @@ pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> String {
     );
     for notice in &report.notices {
         let _ = writeln!(out, "note: {notice}");
+    }
+    if verbose {
+        for notice in &report.sampling {
+            let _ = writeln!(out, "note: {notice}");
+        }
+    } else if !report.sampling.is_empty() {
+        out.push_str("note: a sample stood for the cluster and its load; -v describes it\n");
     }
 
     // A survey omits the speed, so that the output of two surveys can be diffed.
@@ -286,7 +326,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         "type": if as_written { "survey" } else { "fuzz" },
         "build": spec.build,
         "builds": provenance.counts,
-        "notices": report.notices,
+        "notices": Vec::from_iter(report.notices.iter().chain(&report.sampling)),
         "scenario": spec.name,
         "profile": spec.profile,
         "configuration": if is_varied { Configuration::Drawn } else { spec.configuration },

@@ -15,10 +15,9 @@ use crate::fuzz::spec::Spec;
 
 const LAST_COPY: &str = "the loss of the only in-sync replicas";
 
-/// Returns sentences on the limits under which a cluster was tested.
+/// Returns sentences on the limits under which a cluster was tested. Other limits could give another verdict.
 pub fn limits(spec: &Spec, scenario: &Scenario) -> Vec<String> {
     let options = Options::of(spec);
-    let workload = &scenario.workload;
     let mut notices = Vec::new();
     if let Some(budget) = options.fault_budget {
         notices.push(budget_notice(budget, options.accepted, scenario));
@@ -36,8 +35,14 @@ pub fn limits(spec: &Spec, scenario: &Scenario) -> Vec<String> {
             "a crash loop under the brokers' probes violates no invariant; --deny crash-loop fails on one".to_owned(),
         );
     }
+    notices
+}
 
-    if options.light_load {
+/// Returns sentences on the sample of partitions that stands for a cluster.
+pub fn sampling(spec: &Spec, scenario: &Scenario) -> Vec<String> {
+    let workload = &scenario.workload;
+    let mut notices = Vec::new();
+    if Options::of(spec).light_load {
         notices.push(format!(
             "{} represent the cluster's partition classes, at {} records/s plus bursts; --steady runs the full load",
             many(workload.partition_count().into(), "partition"),

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use faultline_invariants::Invariant;
 use faultline_report::html::Command;
 use faultline_report::html::sheet::{self, Bars, Cases, Cell, FailureKind, Grid, Part, Row, SeedVerdict, Sheet};
 use faultline_report::result::answer::Status;
+use faultline_report::result::gates::as_typed;
 use faultline_report::result::marks::Marks;
 use faultline_report::result::scorecard::harm;
 use faultline_report::text::command::command;
+use faultline_report::text::details::rows;
 
 use super::{Report, case_noun, known_bugs};
 use crate::fuzz::findings::Group;
@@ -39,13 +42,14 @@ pub fn html(report: &Report<'_>, dir: &Path) -> String {
         }));
     }
 
-    let mut verdict = impacts.headline();
-    if let Some(code) = &impacts.covered.code {
-        verdict += &format!("\nCode: {}", code.lines().join(" "));
-    }
+    let note = |(index, text): (usize, &String)| ((index + 1).to_string(), [text.clone()]);
+    parts.extend(table("Sampling", "note", ["what was simulated"], report.sampling.iter().enumerate().map(note)));
+
+    let mut verdict = report.first_block();
+    rows(&mut verdict, "Note", report.notices.iter().cloned());
     let page = Sheet {
         title: format!("{}, seeds {}", spec.name, spec.seeds()),
-        verdict: report.notices.iter().fold(verdict, |text, notice| format!("{text}\nNote: {notice}")),
+        verdict,
         clean: summary.failures == 0 && !impacts.is_undecided() && impacts.ending.is_complete(),
         parts,
         commands: Vec::new(),
@@ -126,11 +130,28 @@ fn failure(group: &Group, report: &Report<'_>, dir: &Path) -> FailureKind {
         commands.push(Command { what: "Shrink it", text: command(["shrink", &file]) });
     }
 
-    let cause = report.causes.get(&group.smallest).map(String::as_str);
-    let sentences: Vec<&str> = cause.into_iter().chain(report.results[&group.smallest].refusal()).collect();
-    let what =
-        if sentences.is_empty() { group.what.clone() } else { format!("{}. {}", group.what, sentences.join(" ")) };
-    FailureKind { law: group.law.clone(), what, seeds: group.seeds, commands }
+    let mut what = format!("{}\n", group.what);
+    rows(&mut what, "Cause", report.causes.get(&group.smallest).cloned());
+    rows(&mut what, "Fix", report.fixes.get(&group.smallest).into_iter().flatten().cloned());
+    rows(&mut what, "Bugs", report.results[&group.smallest].refusal().map(str::to_owned));
+    FailureKind { law: title(group, report), what, seeds: group.seeds, commands }
+}
+
+/// Names a failure group by its check and its cause. Its smallest seed tells it from others that share both.
+fn title(group: &Group, report: &Report<'_>) -> String {
+    let name = |group: &Group| {
+        let check = Invariant::label_of(as_typed(&group.law));
+        match report.results[&group.smallest].cause() {
+            Some(cause) => format!("{check}: {}", cause.id),
+            None => check.to_string(),
+        }
+    };
+
+    let own = name(group);
+    if report.summary.groups.iter().any(|other| other != group && name(other) == own) {
+        return format!("{own} (like seed {})", group.smallest);
+    }
+    own
 }
 
 /// Groups consecutive seeds into inclusive ranges.

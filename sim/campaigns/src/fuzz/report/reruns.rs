@@ -73,7 +73,11 @@ impl Reruns<'_> {
         report.extents = extents.into_iter().map(|(seed, hosts, sites)| (seed, Extent { hosts, sites })).collect();
 
         let inputs = json!([inputs, {"runs": budget.runs, "events": budget.events}]);
-        report.fixes = self.stage("fixes", &inputs, || causes::fixes(groups, results, &gates, budget, replays, jobs));
+        // The first block has the fix for the worst group, which need not be among the largest.
+        let worst = report.impacts.worst_group(groups);
+        let mut groups = Vec::from_iter(groups);
+        groups.sort_by_key(|group| Some(*group) != worst);
+        report.fixes = self.stage("fixes", &inputs, || causes::fixes(&groups, results, &gates, budget, replays, jobs));
     }
 
     /// Shrinks a group's failure, unless that is stored and its files are unchanged.

@@ -90,6 +90,7 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
     let jobs = threads::threads(args.jobs);
     invocation.jars.start(&swarm.base, &Schedule::default(), jobs)?;
     let session = RefCell::new(Session::new(&args.outputs, &request, &swarm.base, time, *gates, jobs)?);
+    session.borrow_mut().is_verbose = more.verbose;
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();

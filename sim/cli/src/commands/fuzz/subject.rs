@@ -32,6 +32,9 @@ pub(crate) struct SubjectArgs {
     /// Replace the cluster, settings and clients with random ones. This is the default only for built-in scenarios.
     #[arg(long, conflicts_with = "fault_budget")]
     generate_configuration: bool,
+    /// Also describe the sample that stands for the cluster and its load.
+    #[arg(long, short)]
+    pub(super) verbose: bool,
 }
 
 impl SubjectArgs {

@@ -108,7 +108,8 @@ impl Session {
             speed: &speed,
             impacts: &impacts,
             provenance: &provenance,
-            notices: self.notices.iter().cloned().chain(reduction).chain(provenance.notice()).collect(),
+            notices: self.notices.iter().cloned().chain(provenance.notice()).collect(),
+            sampling: self.sampling.iter().cloned().chain(reduction).collect(),
             causes: causes::of_limits(&summary.groups, &self.results),
             fixes: BTreeMap::new(),
             extents: BTreeMap::new(),
@@ -143,10 +144,8 @@ impl Session {
         let has_signal = signal::has_arrived();
         report.is_interrupted = has_signal || report.impacts.ending.stop == Stop::Error;
 
-        let worst = report.impacts.worst_group(&report.summary.groups).map(|group| group.smallest);
-        let fix = worst.and_then(|seed| Some(format!("(seed {seed}) {}", report.fixes.get(&seed)?.first()?)));
-        writeln!(out, "{}", report.impacts.closing(fix))?;
-        write!(out, "{}", report::text(&report, self.dir(), more))?;
+        writeln!(out, "{}{}", report.closing(), report.impacts.figures())?;
+        write!(out, "{}", report::text(&report, self.dir(), more, self.is_verbose))?;
         if wants_annotations(outputs.annotate) {
             out.write_annotations(&annotations(&report))?;
         }
@@ -216,7 +215,7 @@ impl Session {
     fn write(&self, report: &Report<'_>, kind: Kind<'_>, path: &Path) -> Result<(), Failure> {
         let text = match kind {
             Kind::Junit => {
-                let of_seeds = junit::report_scored(report.spec, &self.results, |seed| report.provenance.command(seed));
+                let of_seeds = junit::of_campaign(report);
                 report.impacts.ending.add_to_junit(of_seeds.map_err(anyhow::Error::from)?)?
             }
             Kind::Json => report::json(report, self.dir(), &self.warnings, &self.not_simulated),

@@ -54,6 +54,10 @@ pub(crate) struct Session {
     repeat: Repeat,
     /// The limits of the campaign, and [`Request::notice`].
     notices: Vec<String>,
+    /// The notes on the sample that stands for the cluster.
+    sampling: Vec<String>,
+    /// Whether the text report has those notes.
+    pub(crate) is_verbose: bool,
     /// Warnings about the cluster's settings.
     warnings: Vec<String>,
     not_simulated: Vec<String>,
@@ -161,6 +165,8 @@ impl Session {
             cluster: request.origin.clusters(spec),
             repeat,
             notices: notices::limits(spec, base).into_iter().chain(request.notice.clone()).collect(),
+            sampling: notices::sampling(spec, base),
+            is_verbose: false,
             warnings,
             not_simulated: answer::not_simulated(base),
             limits,
