@@ -2,6 +2,7 @@
 
 mod failures;
 mod findings;
+mod outside;
 mod waivers;
 
 use scenarios::Scenario;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use faultline_analysis::impact::STALL;
 use faultline_analysis::impact::harm::{Condition, Extent, PartitionOutage};
 use faultline_analysis::timeline::{about, many, size};
 use faultline_report::result::answer::Status;
@@ -224,15 +225,21 @@ impl Timing {
 fn supervised_harm(simulated: &Scenario, result: &RunResult, has_steps: bool) -> Option<String> {
     let kafka = &simulated.cluster.kafka;
     let trouble = troubles(result).first().map(|trouble| trouble.cause.text.clone());
+    // A sample has only stops, whose effect is known from the real replicas. Its own replicas may be guesses.
+    if !has_steps {
+        return trouble;
+    }
+
     let is_stateful_set = |id| timers(kafka, id).is_some_and(|timers| timers.platform == Platform::StatefulSet);
-    let is_hasty = has_steps && kafka.brokers.iter().any(|broker| is_stateful_set(broker.id));
+    let is_hasty = kafka.brokers.iter().any(|broker| is_stateful_set(broker.id));
 
     let extent = |condition| {
         let counts = |outage: &&PartitionOutage| {
             // The simulation places Kafka's own topics itself, so their replicas need not be the cluster's.
             let is_known = !outage.partition.topic.is_internal() || is_hasty && condition == Condition::Offline;
-            // A StatefulSet also kills brokers, which is no planned stop but still the roll's doing.
-            outage.condition == condition && is_known && (outage.by_planned_stop || is_hasty)
+            // Promoting an observer takes a moment. A StatefulSet also kills brokers, which is still the roll's doing.
+            let is_of_roll = is_hasty || outage.by_planned_stop && outage.duration() >= STALL;
+            outage.condition == condition && is_known && is_of_roll
         };
         Extent::of(harm(result).outages.iter().filter(counts))
     };
@@ -242,9 +249,8 @@ fn supervised_harm(simulated: &Scenario, result: &RunResult, has_steps: bool) ->
         _ => return trouble,
     };
 
-    let stops = if has_steps { "restarts" } else { "stops" };
     let partitions = many(extent.partitions, "partition");
-    let outage = format!("the {stops} left {partitions} {state} for up to {}", about(extent.longest));
+    let outage = format!("the restarts left {partitions} {state} for up to {}", about(extent.longest));
     Some(match trouble {
         Some(trouble) => format!("{outage}. {trouble}"),
         None if is_hasty => format!("{outage}. A StatefulSet waits for readiness, and not for the ISRs"),

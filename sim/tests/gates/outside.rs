@@ -1,0 +1,93 @@
+//! The gate on the write outage outside the failed site.
+
+use serde_json::Value;
+
+use super::Case;
+use crate::common::{assert_contains, assert_refused, of_type, parse_lines, sim_line};
+
+const SECOND: u64 = 1_000_000_000;
+/// A second producer, in the site of the partition's leader.
+const TWO_PRODUCERS: &str = "
+topology: {hosts: {far: {site: b}}}
+workload: {producers: [{host: app}, {host: far}], consumers: []}
+phases: {faults: 80s}";
+const ISOLATE_B: &str = "{at: 1s, for: 75s, fault: cut, between: [b, [a, c]]}";
+const GATE: &str = "--max-outage-outside 60s";
+
+fn seconds(summary: &Value, field: &str) -> u64 {
+    summary[field].as_u64().unwrap_or_else(|| panic!("no {field} in {summary}")) / SECOND
+}
+
+#[test]
+fn a_producer_that_is_cut_off_in_any_way_does_not_count() {
+    for fault in [
+        "fault: cut, between: [b, [a, c]]",
+        "fault: cut, from: b, to: [a, c]",
+        "fault: cut, from: [a, c], to: b",
+        "fault: partition, groups: [[b], [a, c]]",
+        "fault: loss, between: [b, [a, c]], percent: 100%",
+        "fault: link-down, host: far",
+    ] {
+        let summary = Case::new(&format!("{{at: 1s, for: 75s, {fault}}}"), TWO_PRODUCERS).summary(GATE, 0);
+        assert!(seconds(&summary, "write_outage_ns") >= 74, "{fault}: {summary}");
+        assert!(seconds(&summary, "write_outage_outside_ns") <= 35, "{fault}: {summary}");
+    }
+}
+
+#[test]
+fn the_gate_and_its_expectation_bound_the_figure_that_the_run_reports() {
+    let case = Case::new(ISOLATE_B, TWO_PRODUCERS);
+    let lines = parse_lines(&case.sim("run case.yaml --format json --no-observations", 0));
+    let outage = of_type(&lines, "summary")["write_outage_outside_ns"].as_u64().unwrap();
+    let sites = &of_type(&lines, "harm")["sites"];
+    assert_eq!((&sites[0]["site"], &sites[0]["write_stall_ns"]), (&"a".into(), &outage.into()));
+    assert!(seconds(&sites[1], "cut_off_ns") >= 74, "{sites}");
+
+    let met = case.sim(&format!("run case.yaml --max-outage-outside {outage}ns"), 0);
+    assert_contains(&met, &["producer-b-1 was itself cut off. Outside the failed site, writes stalled for 3"]);
+    let missed = case.summary(&format!("--max-outage-outside {}ns", outage - 1), 1);
+    assert_eq!(missed["limits"][0]["met"], false);
+    Case::new(ISOLATE_B, &format!("{TWO_PRODUCERS}\nexpect: {{write_outage_outside: <= 20s}}")).summary("", 1);
+    case.summary("--max-outage 60s", 1);
+}
+
+#[test]
+fn the_gate_is_not_met_for_want_of_a_producer_outside() {
+    let only_producer = "{at: 1s, for: 75s, fault: cut, between: [a, [b, c]]}";
+    let every_site = "{at: 1s, for: 75s, fault: partition, groups: [[a], [b], [c]]}";
+    let other_is_down = format!("{ISOLATE_B}, {{at: 1s, for: 75s, fault: kill, process: producer-a-1}}");
+    for (faults, more) in [(only_producer, ""), (every_site, TWO_PRODUCERS), (&other_is_down, TWO_PRODUCERS)] {
+        let summary = Case::new(faults, more).summary(GATE, 1);
+        assert!(seconds(&summary, "write_outage_outside_ns") >= 74, "{faults}: {summary}");
+    }
+
+    let idle = Case::new("", "workload: {producers: [], records_per_second: 0}");
+    assert_contains(&idle.headline(&format!("run case.yaml {GATE}"), 1), &["nothing was measured"]);
+}
+
+#[test]
+fn only_an_endless_outage_outside_misses_every_limit() {
+    let case = Case::new("{at: 1s, for: forever, fault: cut, between: [b, [a, c]]}", TWO_PRODUCERS);
+    assert_eq!(case.summary(GATE, 0)["open_outages"][0], "writes");
+    let headline = case.headline("run case.yaml --set min.insync.replicas=3 --max-outage-outside 1h", 1);
+    assert_contains(&headline, &["never resumed outside the failed site (limit: --max-outage-outside 1h)"]);
+}
+
+#[test]
+fn the_audit_limits_the_same_figure() {
+    let case = Case::new("", "");
+    let audit = "audit case.yaml --survive site-isolated --goal-only --seeds 1 --check";
+    case.sim(&format!("{audit} {GATE}"), 0);
+    assert_contains(&case.sim(&format!("{audit} --max-outage-outside 2s"), 1), &["resume within 2"]);
+    assert_refused(&sim_line(case.0.path(), &format!("merge . --out all {GATE}")), "applies to new runs");
+}
+
+#[test]
+fn a_campaign_within_one_site_passes_a_sound_cluster_and_fails_a_minimum_of_three() {
+    let case = Case::new("", TWO_PRODUCERS);
+    let fuzz = format!("fuzz --scenario case.yaml --fault-budget one-site --seeds 0..8 --jobs 1 {GATE}");
+    let passed = case.sim(&fuzz, 0);
+    assert_contains(&passed, &["PASS  8 schedules", "Exempt from --max-outage-outside: ", "outage outside"]);
+    let failed = case.sim(&format!("{fuzz} --set min.insync.replicas=3"), 1);
+    assert_contains(&failed, &["outside the failed site (limit: --max-outage-outside 1m)"]);
+}
