@@ -73,6 +73,7 @@ fn the_loss_of_two_sites_is_beyond_the_design_and_that_of_one_is_not() {
 fn a_campaign_gives_each_group_its_class() {
     let line = format!("survey {THREE_ZONES} --seeds 0..1 --jobs 1 --max-outage 60s");
     let report = sim("", &line, &["isolate zone-c for 70s"], 1);
+    line_with(&report, &["  Class ", "(seed 0) A client that was itself cut off"]);
     line_with(&report, &["  class ", "A client that was itself cut off"]);
     line_with(&report, &["  fix ", "Nothing needs changing"]);
 }

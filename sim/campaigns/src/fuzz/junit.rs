@@ -38,6 +38,7 @@ pub fn of_campaign(campaign: &super::report::Report<'_>) -> Result<String, Seria
         if case.cause().is_none() {
             lines.extend(campaign.causes.get(&seed).map(|cause| format!("cause {source}{cause}")));
         }
+        lines.extend(campaign.classes.get(&seed).map(|class| format!("class {source}{}", class.text())));
         lines.extend(campaign.fixes.get(&seed).into_iter().flatten().map(|fix| format!("fix {source}{fix}")));
         lines
     };

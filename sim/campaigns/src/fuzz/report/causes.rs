@@ -1,4 +1,4 @@
-//! The causes of a campaign's failure groups. That of a violation comes from reruns of the group's smallest seed.
+//! The causes, classes and fixes of a campaign's failure groups. They come from reruns of a group's smallest seed.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,43 +9,71 @@ use faultline_record::file;
 use faultline_record::threads::with_threads;
 use faultline_report::hosted::{is_hosted, known_exception};
 use faultline_report::plan::Plan;
-use faultline_report::rerun::{Budget, bugs};
+use faultline_report::rerun::{Budget, bugs, harms};
 use faultline_report::result::RunResult;
+use faultline_report::result::class::{self, Classification};
 use faultline_report::result::failure::is_limit;
 use faultline_report::result::gates::Gates;
 use faultline_report::text::details;
 use faultline_run::guard::{PANIC, guard};
 use rayon::prelude::*;
+use serde::{Deserialize, Serialize};
 
 use super::reruns::Replays;
 use crate::fuzz::extent::Extent;
 use crate::fuzz::findings::Group;
 use crate::fuzz::scored::ScoredCase;
 
-/// Maximum number of groups to rerun.
+/// Maximum number of groups of violations to rerun, and of groups of missed limits.
 const MAX_GROUPS: usize = 8;
-/// Maximum number of groups to search fixes for.
-const MAX_ADVISED: usize = 3;
+
+/// The result of the reruns for a violation.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Explained {
+    pub(super) cause: String,
+    pub(super) class: Option<Classification>,
+}
+
+/// The result of the reruns for a missed gate or expectation.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Advised {
+    /// The lines under `Fix`; `None` if the group was not rerun.
+    pub(super) fixes: Option<Vec<String>>,
+    pub(super) class: Option<Classification>,
+}
+
+fn beyond_limit() -> String {
+    format!("only the {MAX_GROUPS} largest groups are rerun")
+}
 
 /// Returns the stored cause of each missed gate or expectation, by its group's smallest seed.
 pub fn of_limits(groups: &[Group], results: &BTreeMap<u64, ScoredCase>) -> BTreeMap<u64, String> {
     groups.iter().filter_map(|group| Some((group.smallest, results[&group.smallest].cause()?.text.clone()))).collect()
 }
 
-/// Returns the cause of each violation, by its group's smallest seed.
-pub(super) fn of_violations(groups: &[Group], replays: Replays<'_>, jobs: usize) -> BTreeMap<u64, String> {
+/// Returns the cause and the class of each violation, by its group's smallest seed.
+pub(super) fn of_violations(groups: &[Group], replays: Replays<'_>, jobs: usize) -> BTreeMap<u64, Explained> {
     let violations: Vec<&Group> = groups.iter().filter(|group| Invariant::named(&group.law).is_some()).collect();
     let describe = |(index, group): (usize, &Group)| {
-        let cause = match index {
+        let explained = match index {
             ..MAX_GROUPS => rerun(group, replays),
-            _ => hazard(group, replays).ok_or_else(|| format!("only the {MAX_GROUPS} largest groups are rerun")),
+            _ => hazard(group, replays).map(|cause| unclassified(cause, beyond_limit())).ok_or_else(beyond_limit),
         };
-        (group.smallest, cause.unwrap_or_else(|why| format!("{}: cause unknown ({why}).", group.law)))
+        let unknown = |why: String| unclassified(format!("{}: cause unknown ({why}).", group.law), why);
+        (group.smallest, explained.unwrap_or_else(unknown))
     };
     let mut causes: BTreeMap<_, _> =
         with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect());
-    causes.extend(groups.iter().filter_map(|group| Some((group.smallest, known_exception(&group.what)?))));
+    for group in groups {
+        if let Some(cause) = known_exception(&group.what) {
+            causes.insert(group.smallest, Explained { cause, class: None });
+        }
+    }
     causes
+}
+
+fn unclassified(cause: String, why: impl Into<String>) -> Explained {
+    Explained { cause, class: Some(Classification::not_established(why)) }
 }
 
 /// Returns the hosts and sites that the faults of each group's smallest seed affected, where it can be rerun.
@@ -61,7 +89,7 @@ pub(super) fn extents(groups: &[Group], replays: Replays<'_>) -> BTreeMap<u64, E
     groups.iter().filter(|group| group.law != PANIC).filter_map(extent).collect()
 }
 
-/// Returns the lines under `Fix` that `sim run` prints for the smallest seed of each of the first groups. A violated
+/// Returns the class and the fixes that `sim run` prints for the smallest seed of each of the first groups. A violated
 /// invariant has its known bug instead.
 pub(super) fn fixes(
     groups: &[&Group],
@@ -70,12 +98,16 @@ pub(super) fn fixes(
     budget: Budget,
     replays: Replays<'_>,
     jobs: usize,
-) -> BTreeMap<u64, Vec<String>> {
+) -> BTreeMap<u64, Advised> {
     let advise = |group: &Group| {
         let plan = plan(group, replays).ok().filter(|plan| plan.scenario.guests.is_empty())?;
         let (mut finished, mut result) = guard(|| RunResult::of_run(plan.begin())).ok()?;
         result.apply(gates, &mut finished);
         advice::complete(&plan, &finished, &mut result, budget);
+        let class = class::of(&result).cloned();
+        if let Some(text) = class::no_change(&result) {
+            return Some((group.smallest, Advised { fixes: Some(vec![text.to_owned()]), class }));
+        }
 
         // A run can have several effects, and the group is about one of them.
         let mut fixes = details::fixes(&result, false);
@@ -85,14 +117,21 @@ pub(super) fn fixes(
         if let Some(own) = results[&group.smallest].cause()
             && let Some(cause) = result.causes.iter().find(|cause| cause.text == own.text)
             && let Some(first) = &cause.fix
+            && harms::of(&result).iter().all(|harm| fixes.first() != Some(&harm.fix))
         {
             fixes.retain(|fix| fix != first);
             fixes.insert(0, first.clone());
         }
-        Some((group.smallest, fixes))
+        Some((group.smallest, Advised { fixes: Some(fixes), class }))
     };
-    let advised: Vec<&Group> = groups.iter().copied().filter(|group| is_limit(&group.law)).take(MAX_ADVISED).collect();
-    with_threads(jobs, || advised.into_par_iter().filter_map(advise).collect())
+    let mut advised: Vec<&Group> = groups.iter().copied().filter(|group| is_limit(&group.law)).collect();
+    let further = advised.split_off(advised.len().min(MAX_GROUPS));
+    let mut all: BTreeMap<_, _> = with_threads(jobs, || advised.into_par_iter().filter_map(advise).collect());
+    for group in further {
+        let class = Some(Classification::not_established(beyond_limit()));
+        all.insert(group.smallest, Advised { fixes: None, class });
+    }
+    all
 }
 
 /// Returns the plan for a rerun, or the reason why none may start.
@@ -109,11 +148,15 @@ fn hazard(group: &Group, replays: Replays<'_>) -> Option<String> {
     Some(bugs::hazard(&plan(group, replays).ok()?)?.text)
 }
 
-fn rerun(group: &Group, replays: Replays<'_>) -> Result<String, String> {
+fn rerun(group: &Group, replays: Replays<'_>) -> Result<Explained, String> {
     let plan = plan(group, replays)?;
     if is_hosted(&plan.scenario) {
         let why = "known bugs are untested, as Kafka's code has no bug flags";
-        return bugs::suspect_of_hosted(&plan, &group.law).ok_or_else(|| why.to_owned());
+        return bugs::suspect_of_hosted(&plan, &group.law)
+            .map(|cause| unclassified(cause, why))
+            .ok_or_else(|| why.to_owned());
     }
-    Ok(bugs::cause(&plan, &group.law).ok_or("a rerun with this build did not reach the violation")?.text)
+    let (cause, class) =
+        bugs::cause_and_class(&plan, &group.law).ok_or("a rerun with this build did not reach the violation")?;
+    Ok(Explained { cause: cause.text, class: Some(class) })
 }

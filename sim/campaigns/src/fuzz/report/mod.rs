@@ -18,8 +18,10 @@ use std::time::Duration;
 use faultline_analysis::timeline::many;
 use faultline_report::hosted::{Code, is_hosted};
 use faultline_report::recording::shrinking::beyond_real_hosts;
+use faultline_report::result::class::Classification;
 use faultline_report::result::gates::{as_typed, is_gate};
 use faultline_report::text::command::command;
+use faultline_report::text::details::rows;
 use faultline_scenario::budget;
 use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::swarm::Configuration;
@@ -60,6 +62,8 @@ pub struct Report<'a> {
     pub known_bugs: Vec<Occurrences<'a>>,
     /// The cause of each failure group, by its smallest seed.
     pub causes: BTreeMap<u64, String>,
+    /// The class of each group's smallest seed, by the same seeds.
+    pub classes: BTreeMap<u64, Classification>,
     /// The fixes for the largest groups, by the same seeds.
     pub fixes: BTreeMap<u64, Vec<String>>,
     /// The hosts and sites that faults affected, by the same seeds.
@@ -79,9 +83,17 @@ impl Report<'_> {
 
     /// Formats the part of the first block that needs reruns.
     pub fn closing(&self) -> String {
-        let worst = self.impacts.worst_group(&self.summary.groups).map(|group| group.smallest);
-        let fix = worst.and_then(|seed| Some(format!("(seed {seed}) {}", self.fixes.get(&seed)?.first()?)));
-        self.impacts.closing(fix)
+        // "Nothing needs changing" may speak for a campaign only if it holds for every group.
+        let groups = &self.summary.groups;
+        let needs_change = |seed: &u64| self.classes.get(seed).is_none_or(|class| class.no_change.is_none());
+        let worst = self.impacts.worst_group(groups).map(|group| group.smallest);
+        let seed = worst.into_iter().chain(groups.iter().map(|group| group.smallest)).find(needs_change).or(worst);
+
+        let mut out = String::new();
+        let class = seed.and_then(|seed| Some(format!("(seed {seed}) {}", self.classes.get(&seed)?.text())));
+        rows(&mut out, "Class", class);
+        let fix = seed.and_then(|seed| Some(format!("(seed {seed}) {}", self.fixes.get(&seed)?.first()?)));
+        out + &self.impacts.closing(fix)
     }
 
     /// Returns the group of a case's failure.
@@ -259,6 +271,9 @@ fn write_group(out: &mut String, report: &Report<'_>, group: &Group, dir: Option
     if let Some(cause) = report.causes.get(&group.smallest) {
         let _ = writeln!(out, "  cause   {cause}");
     }
+    if let Some(class) = report.classes.get(&group.smallest) {
+        let _ = writeln!(out, "  class   {}", class.text());
+    }
     for fix in report.fixes.get(&group.smallest).into_iter().flatten() {
         let _ = writeln!(out, "  fix     {fix}");
     }
@@ -310,6 +325,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
                 "at_ns": group.at_ns,
                 "what": group.what,
                 "cause": report.causes.get(&group.smallest),
+                "class": report.classes.get(&group.smallest),
                 "fixes": report.fixes.get(&group.smallest),
                 "not_allowed": report.results[&group.smallest].refusal(),
                 "extent": report.extents.get(&group.smallest),

@@ -7,6 +7,7 @@ use faultline_invariants::Invariant;
 use faultline_report::html::Command;
 use faultline_report::html::sheet::{self, Bars, Cases, Cell, FailureKind, Grid, Part, Row, SeedVerdict, Sheet};
 use faultline_report::result::answer::Status;
+use faultline_report::result::class::Classification;
 use faultline_report::result::gates::as_typed;
 use faultline_report::result::marks::Marks;
 use faultline_report::result::scorecard::harm;
@@ -132,6 +133,7 @@ fn failure(group: &Group, report: &Report<'_>, dir: &Path) -> FailureKind {
 
     let mut what = format!("{}\n", group.what);
     rows(&mut what, "Cause", report.causes.get(&group.smallest).cloned());
+    rows(&mut what, "Class", report.classes.get(&group.smallest).map(Classification::text));
     rows(&mut what, "Fix", report.fixes.get(&group.smallest).into_iter().flatten().cloned());
     rows(&mut what, "Bugs", report.results[&group.smallest].refusal().map(str::to_owned));
     FailureKind { law: title(group, report), what, seeds: group.seeds, commands }

@@ -55,13 +55,14 @@ pub struct Reruns<'a> {
 }
 
 impl Reruns<'_> {
-    /// Adds the causes, extents and fixes to the report, as far as they get before an interrupt.
+    /// Adds the causes, extents, classes and fixes to the report, as far as they get before an interrupt.
     pub fn explain(&mut self, report: &mut Report<'_>) {
         let Self { results, gates, budget, replays, jobs, .. } = *self;
         let groups = &report.summary.groups;
         let inputs = self.inputs(groups);
-        for (seed, cause) in self.stage("causes", &inputs, || causes::of_violations(groups, replays, jobs)) {
-            report.causes.entry(seed).or_insert(cause);
+        for (seed, explained) in self.stage("causes", &inputs, || causes::of_violations(groups, replays, jobs)) {
+            report.causes.entry(seed).or_insert(explained.cause);
+            report.classes.extend(explained.class.map(|class| (seed, class)));
         }
 
         let extents: Vec<(u64, usize, usize)> = self.stage("extents", &inputs, || {
@@ -77,7 +78,11 @@ impl Reruns<'_> {
         let worst = report.impacts.worst_group(groups);
         let mut groups = Vec::from_iter(groups);
         groups.sort_by_key(|group| Some(*group) != worst);
-        report.fixes = self.stage("fixes", &inputs, || causes::fixes(&groups, results, &gates, budget, replays, jobs));
+        let advise = || causes::fixes(&groups, results, &gates, budget, replays, jobs);
+        for (seed, advised) in self.stage("fixes", &inputs, advise) {
+            report.fixes.extend(advised.fixes.map(|fixes| (seed, fixes)));
+            report.classes.extend(advised.class.map(|class| (seed, class)));
+        }
     }
 
     /// Shrinks a group's failure, unless that is stored and its files are unchanged.
@@ -133,9 +138,13 @@ impl Reruns<'_> {
             None
         })?;
 
-        match serde_json::from_slice::<Stored<T>>(&text) {
-            Ok(stored) if stored.inputs == *inputs => Some(stored.result),
-            Ok(_) => None,
+        // The result of another build may have another shape, so the inputs are compared first.
+        let parse = || -> serde_json::Result<Option<T>> {
+            let stored: Stored<Value> = serde_json::from_slice(&text)?;
+            if stored.inputs == *inputs { serde_json::from_value(stored.result).map(Some) } else { Ok(None) }
+        };
+        match parse() {
+            Ok(result) => result,
             Err(error) => {
                 (self.warn)(format!("warning: {}: {error}; repeating its reruns", path.display()));
                 None

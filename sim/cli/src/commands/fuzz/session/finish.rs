@@ -111,6 +111,7 @@ impl Session {
             notices: self.notices.iter().cloned().chain(provenance.notice()).collect(),
             sampling: self.sampling.iter().cloned().chain(reduction).collect(),
             causes: causes::of_limits(&summary.groups, &self.results),
+            classes: BTreeMap::new(),
             fixes: BTreeMap::new(),
             extents: BTreeMap::new(),
             minimal: None,
