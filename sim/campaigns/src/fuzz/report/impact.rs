@@ -5,11 +5,12 @@ use std::fmt::Write as _;
 
 use faultline_analysis::impact::CauseId;
 use faultline_analysis::timeline::{about, grouped, many};
+use faultline_invariants::{Family, Invariant};
 use faultline_report::hosted::Code;
 use faultline_report::html::sheet::Part;
 use faultline_report::result::answer::{Metrics, Status};
 use faultline_report::result::failure::is_limit;
-use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates};
+use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates, is_gate};
 use faultline_report::result::guest_metrics::{Field, GuestMetrics};
 use faultline_report::result::marks::{Mark, Marks, outage_outside};
 use faultline_report::result::scorecard::{MoreMetrics, harm};
@@ -186,11 +187,28 @@ impl<'a> Impacts<'a> {
         let failure = result.failure.as_ref().map(|failure| match failure.law.as_str() {
             // The list of failures has the details.
             NOT_REPRODUCIBLE => failure.what.lines().next().unwrap_or_default().to_owned(),
-            _ => describe(failure),
+            _ => match self.gate_beside(result, &failure.law) {
+                Some(gate) => format!("{gate}; also {}", describe(failure)),
+                None => describe(failure),
+            },
         });
         let failure = failure.map(|text| result.marked(&text)).or_else(|| result.allowed_headline());
         let text = failure.or_else(|| Some(result.metrics.as_ref()?.headline.clone())).unwrap_or_default();
         format!("; worst is seed {}: {text}{}", result.seed, self.longer_write_outage(result))
+    }
+
+    /// Describes the first gate that a run missed, if its failure is something that the user did not ask about.
+    fn gate_beside(&self, result: &ScoredCase, failure: &str) -> Option<String> {
+        // Any other violation ends its run early, which leaves the metrics incomplete.
+        let is_liveness = Invariant::named(failure).is_some_and(|invariant| Family::of(invariant) == Family::Recovery);
+        // Some flags are stored as named checks.
+        let is_expectation = is_limit(failure) && !is_gate(failure) && !failure.starts_with("checks.");
+        let is_unmasked = result.triage.as_ref().is_some_and(|triage| triage.unmasked.is_some());
+        if is_unmasked || !is_liveness && !is_expectation {
+            return None;
+        }
+        let (_, text) = self.gates.exceeded(result.metrics.as_ref()?, &result.more).into_iter().next()?;
+        Some(text)
     }
 
     /// Names the longest write outage if the worst run has a shorter one, because it lost or delayed more.
