@@ -56,6 +56,32 @@ fn the_first_cause_names_the_harmful_fault() {
     assert!(outages > 0 && unknown * 50 < outages);
 }
 
+#[test]
+fn no_cause_or_waiver_claims_that_a_temporary_fault_was_permanent() {
+    let mut unrecovered = 0;
+    for_each_seed("temporary-faults", property_seeds(4, 30), |case| {
+        // The clock steps back while a follower waits to repeat a fetch.
+        let cluster = Cluster::generate(&mut case.random);
+        let ahead = format!("{}m", case.random.within(20, 600));
+        let faults = [
+            json!({"id": "culprit", "at": "1s", "for": "5500ms", "fault": "clock-jump", "host": "n1", "by": ahead}),
+            json!({"at": "4s", "for": "4s", "fault": "cut", "between": ["n1", ["n2", "n3"]], "mode": "reset"}),
+        ];
+
+        let report = case.run(&cluster.scenario(10, &faults), &[])?;
+        for line in &report.lines {
+            ensure!(!line.to_string().contains("a permanent fault"), "{line}");
+        }
+        let causes = report.summary()["causes"].as_array().unwrap();
+        if let Some(cause) = causes.iter().find(|cause| cause["explains"] == "no_recovery") {
+            unrecovered += 1;
+            ensure!(cause["text"].as_str().unwrap().contains("culprit"), "{cause}");
+        }
+        Ok(())
+    });
+    assert!(unrecovered > 0);
+}
+
 pub(super) fn vary_clients(cluster: &mut Cluster, random: &mut Random) {
     let workload = &mut cluster.file["workload"];
     if workload["consumers"][0]["group"].is_string() {

@@ -6,3 +6,4 @@ mod page;
 pub(crate) mod reported;
 mod runbooks;
 mod transactions;
+mod unmet;

@@ -285,6 +285,11 @@ impl RunChecker {
         self.checker.is_lost(process)
     }
 
+    pub(super) fn lost_processes(&self) -> impl Iterator<Item = ProcessId> {
+        let all = (0..).map(ProcessId).take(self.checker.facts().processes.len());
+        all.filter(|process| self.is_lost(*process))
+    }
+
     fn on_permanent_fault(&mut self, now: Instant, effect: Option<Effect>) {
         self.checker.fault_is_permanent(now);
         match effect {

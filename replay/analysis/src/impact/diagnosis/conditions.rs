@@ -4,14 +4,17 @@
 
 use faultline_invariants::Subject;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
+use faultline_types::process::TERMINATED;
 use faultline_types::time::Instant;
 use faultline_types::waits::{Read, Replica};
 
 use super::chain::{self, Hop};
 use super::{Chain, Diagnosis, Harm, Impasse, Reason, Wait};
+use crate::checks::internal_facts::InternalFacts;
 use crate::checks::ledger::Ledger;
 use crate::impact::crash_loop::CrashLoop;
 use crate::impact::halts::Halts;
+use crate::impact::obstacle::Obstacle;
 use crate::impact::state::Absence;
 use crate::impact::transactions::TransactionRecorder;
 use crate::impact::writes::Writes;
@@ -53,11 +56,9 @@ impl Diagnosis<'_> {
                 self.updates(leader, since).or_else(|| self.isr_change(self.wait(leader, id, since)?))
             }
             Subject::Leader(id) | Subject::OfflineLeader(id) => self.leaderless(id, since),
-            Subject::Replication(id) => self.followers(id, None, since),
-            Subject::Follower(id, follower) => self.followers(id, Some(follower), since),
-            Subject::Reassignment { partition, .. } => {
-                self.endless_reassignment(partition).map(Chain::from).or_else(|| self.followers(partition, None, since))
-            }
+            Subject::Replication(id) => self.followers(id, &self.surviving(&self.out_of_sync(id)), since),
+            Subject::Follower(id, follower) => self.followers(id, &[follower], since),
+            Subject::Reassignment { partition, .. } => self.reassignment(partition, since),
             Subject::Deletion(id) => self.replicas(id).into_iter().find_map(|replica| self.updates(replica, since)),
             // A slow link can keep a write from ever completing in time, so all of its chains count.
             Subject::Writes(id, producer) => return self.writers(id, producer, since, evidence),
@@ -69,14 +70,16 @@ impl Diagnosis<'_> {
         chain.into_iter().filter(|chain| self.lasts(chain)).collect()
     }
 
-    /// Returns whether a chain can explain a wait without an end. An election, a reconnect or a link's usual latency
-    /// would have passed, unless a permanent fault keeps it going.
+    /// Returns whether a chain can explain a wait without an end. A reconnect or a link's usual latency would have
+    /// passed, and a stopped process would be back, unless a permanent fault prevents that.
     fn lasts(&self, chain: &Chain) -> bool {
         let has_permanent_fault = chain.faults.iter().any(|fault| self.state.faults.is_in_effect(*fault));
         match &chain.reason {
             _ if !chain.is_known() => false,
-            Reason::Backlog { .. } => true,
-            Reason::Harmed { harm: Harm::Absent(..) | Harm::Saturated(_) | Harm::FailedDir(_), .. } => true,
+            // These repeat that the quorum or the group has not recovered, and give no reason.
+            Reason::Election | Reason::Rebalance => false,
+            Reason::Harmed { harm: Harm::Absent(_, Absence::Exited(reason)), .. } if &**reason != TERMINATED => true,
+            Reason::Harmed { harm: Harm::Saturated(_) | Harm::FailedDir(_), .. } | Reason::Backlog { .. } => true,
             reason => reason.is_blocking() || has_permanent_fault,
         }
     }
@@ -117,31 +120,48 @@ impl Diagnosis<'_> {
         }
 
         // One candidate that the controller reaches would be enough.
-        let candidates = self.state.partitions.get(&id)?.isr.iter();
-        let obstacles: Option<Vec<Chain>> = candidates.map(|candidate| self.updates(*candidate, since)).collect();
+        let candidates = self.surviving(&self.state.partitions.get(&id)?.isr);
+        let obstacles: Option<Vec<Chain>> =
+            candidates.iter().map(|candidate| self.updates(*candidate, since)).collect();
         obstacles?.into_iter().next()
     }
 
-    /// Explains why `follower` lacks records of a partition, or else why some replica is outside its ISR.
-    fn followers(&self, id: TopicPartition, follower: Option<ProcessId>, since: Instant) -> Option<Chain> {
+    /// Explains why a partition's reassignment does not complete.
+    fn reassignment(&self, id: TopicPartition, since: Instant) -> Option<Chain> {
+        if let Some(reason) = self.endless_reassignment(id) {
+            return Some(reason.into());
+        }
+
+        // It never waits for a replica that it removes.
+        let target = self.state.operations.metadata.assignment(id)?.target();
+        let mut lagging = self.out_of_sync(id);
+        lagging.retain(|replica| self.state.identity(*replica).is_some_and(|it| target.contains(&it.id)));
+        self.followers(id, &lagging, since)
+    }
+
+    /// Explains why the `lagging` replicas of a partition do not catch up or join its ISR.
+    fn followers(&self, id: TopicPartition, lagging: &[ProcessId], since: Instant) -> Option<Chain> {
         let partition = self.state.partitions.get(&id)?;
-        if let Some(obstacle) = self.without_leader(id).or_else(|| self.outside_isr(id, partition)) {
+        if let Some(obstacle) = self.without_leader(id) {
             return Some(Reason::Operation(obstacle).into());
         }
-        let wait = self.wait(partition.leader?, id, since)?;
+        let leader = partition.leader.filter(|leader| !self.is_lost(*leader))?;
+        let wait = self.wait(leader, id, since)?;
         if let Some(chain) = self.uninformed(wait) {
             return Some(chain);
         }
 
-        let is_awaited = |replica: &ProcessId| match follower {
-            Some(follower) => *replica == follower,
-            None => !partition.isr.contains(replica),
-        };
         let of_follower = |follower| Some(self.follower(wait, follower)?.behind(Hop::Follower(follower)));
-        let of_leader = || self.server(wait.leader, since).or_else(|| self.isr_change(wait));
-        let chain = self.replicas(id).into_iter().filter(is_awaited).find_map(of_follower);
-        let chain = chain.or_else(|| Some(of_leader()?.behind(Hop::Leader(wait.leader))))?;
-        Some(chain.of(chain::Subject::Replication(id)))
+        let of_leader =
+            || Some(self.server(leader, since).or_else(|| self.isr_change(wait))?.behind(Hop::Leader(leader)));
+        if let Some(chain) = lagging.iter().copied().find_map(of_follower).or_else(of_leader) {
+            return Some(chain.of(chain::Subject::Replication(id)));
+        }
+
+        match self.outside_isr(id, partition)? {
+            Obstacle::BrokerRemoved { broker, .. } if !lagging.contains(&broker) => None,
+            obstacle => Some(Reason::Operation(obstacle).into()),
+        }
     }
 
     /// Explains why one follower does not catch up.
@@ -182,8 +202,7 @@ impl Diagnosis<'_> {
         let log = self.state.offsets_partition(group);
         let running = self.state.members_of(group).filter(|member| self.state.is_running(*member));
         let mut chains = running.flat_map(|member| self.commit(member, log, since));
-        // That the group is rebalancing is the condition itself.
-        chains.find(|chain| chain.reason != Reason::Rebalance && self.lasts(chain))
+        chains.find(|chain| self.lasts(chain))
     }
 
     /// Explains why a group does not reach the end of a partition.
@@ -195,13 +214,27 @@ impl Diagnosis<'_> {
 
         let chain = self.read(state.members_of(group).next()?, None, id, since);
         if chain.reason.is_blocking() {
-            return Some(chain).filter(|chain| chain.reason != Reason::Rebalance);
+            return Some(chain);
         }
         let held_back = |member| match self.facts?.reader(member, id)? {
             Read::Fetch { position, .. } => evidence.transactions.holds_back(member, id, position?, evidence.ledger),
             _ => None,
         };
         Some(state.members_of(group).find_map(held_back).map_or(chain, Chain::from))
+    }
+
+    /// Leaves out the processes that a permanent fault has taken away. A cluster has to recover without them.
+    fn surviving(&self, processes: &[ProcessId]) -> Vec<ProcessId> {
+        processes.iter().copied().filter(|process| !self.is_lost(*process)).collect()
+    }
+
+    fn is_lost(&self, process: ProcessId) -> bool {
+        self.facts.and_then(InternalFacts::of).is_some_and(|facts| facts.lost.contains(&process))
+    }
+
+    fn out_of_sync(&self, id: TopicPartition) -> Vec<ProcessId> {
+        let Some(partition) = self.state.partitions.get(&id) else { return Vec::new() };
+        partition.replicas.iter().copied().filter(|replica| !partition.isr.contains(replica)).collect()
     }
 
     fn replicas(&self, id: TopicPartition) -> Vec<ProcessId> {

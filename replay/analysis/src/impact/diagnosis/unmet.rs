@@ -38,8 +38,8 @@ impl UnmetConditions {
         }
     }
 
-    /// Diagnoses the first violation of a run that could not be inspected, such as one on real hosts. Its subject is
-    /// the measured wait that the invariant is about.
+    /// Diagnoses the first violation if no sample has its subject: it is an event and no lasting condition, or the run
+    /// could not be inspected, like one on real hosts. The subject is then the measured wait that the invariant is about.
     pub(in crate::impact) fn infer(
         &mut self,
         checks: &CheckResults,
@@ -47,8 +47,15 @@ impl UnmetConditions {
         state: &State,
         evidence: &Evidence<'_>,
     ) {
-        let Some(invariant) = first_violated(checks).filter(|it| self.subject(*it).is_none()) else { return };
+        let violations = in_order(checks);
+        let Some((_, violation)) = violations.first().filter(|(report, _)| self.subject(report.law).is_none()) else {
+            return;
+        };
+
+        let invariant = violation.law;
         let found = match invariant {
+            Invariant::NoChurn => Some((Subject::Quorum, violation.at)),
+            Invariant::NoSpuriousFencing => Some((Subject::Server(violation.process), violation.at)),
             Invariant::Produce => {
                 let longest = stalls.iter().filter(|stall| !stall.resumed).max_by_key(|stall| stall.duration());
                 longest.map(|stall| (Subject::Writes(stall.partition, Some(stall.producer)), stall.from))
@@ -91,8 +98,8 @@ impl UnmetConditions {
 
     /// Returns the cause of the first violation, or else of a waived failure to recover; `None` if it is unknown.
     pub(in crate::impact) fn cause(&self, checks: &CheckResults, state: &State) -> Option<TypedCause> {
-        if let Some(invariant) = first_violated(checks) {
-            let violated = self.latest.iter().find(|it| it.invariant == invariant)?;
+        if let Some((report, _)) = in_order(checks).first() {
+            let violated = self.latest.iter().find(|it| it.invariant == report.law)?;
             return self.explain(violated, Symptom::Violation, state);
         }
         if checks.ended_early || checks.recovery.is_some() {
@@ -111,8 +118,4 @@ impl UnmetConditions {
         let (chain, at, _) = samples.main(state).into_iter().find(|(chain, ..)| chain.is_known())?;
         Some(chain.cause(explains, at, state))
     }
-}
-
-fn first_violated(checks: &CheckResults) -> Option<Invariant> {
-    in_order(checks).first().map(|(report, _)| report.law)
 }

@@ -153,9 +153,17 @@ impl Evidence<'_> {
         series.retain(|attempts| attempts.len() >= MIN_ATTEMPTS && attempts.last().is_some_and(is_recent));
         let attempts = series.into_iter().max_by_key(Vec::len)?;
         let (first, last) = (attempts[0], attempts[attempts.len() - 1]);
+        let mut later = self.ledger.all().iter().filter(|txn| txn.producer == last.producer && txn.began > last.began);
+        let result = match later.find_map(|txn| txn.end.filter(|end| end.outcome == Some(Outcome::Commit))) {
+            Some(commit) => {
+                format!("got past the same input only at {}, too late to catch up", moment(commit.at, state))
+            }
+            None => "never got past the same input".to_owned(),
+        };
+
         let text = format!(
             "From {}, {} transactions of {} in a row had sends that timed out (delivery.timeout.ms={}). It rewound \
-             after each abort, and so never got past the same input.",
+             after each abort, and so {result}.",
             moment(first.began, state),
             attempts.len(),
             state.name(last.producer),
@@ -218,8 +226,9 @@ fn names(violation: &Violation, id: &TransactionalId) -> bool {
 /// Number of timeouts in a row from which a transform counts as stuck. Fewer may just span the end of a fault.
 const MIN_ATTEMPTS: usize = 3;
 
-/// Time for which a series of timeouts still explains a lag after its last one.
-const CATCH_UP: Span = Span::from_secs(150);
+/// Time for which a series of timeouts still explains a lag. It may end during the final read, when the backlog is too
+/// large for the rest of the run.
+const CATCH_UP: Span = Span::from_secs(60);
 
 const SMALLER_BATCHES: &str = "If its output partitions accept writes, one poll returns more than its connection can \
                                deliver in time. Lower max.poll.records, or raise delivery.timeout.ms.";
