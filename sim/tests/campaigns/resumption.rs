@@ -6,7 +6,9 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use crate::common::{all_output, assert_contains, assert_refused, command, sim_line, skipped, test_dir, write};
+use crate::common::{
+    all_output, assert_contains, assert_exit, assert_refused, command, sim_line, skipped, test_dir, write,
+};
 
 const KAFKA: &str = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: shop}\n\
                      spec:\n  kafka:\n    replicas: 3\n    config: {num.replica.fetchers: 1, min.insync.replicas: 1}\n  \
@@ -247,9 +249,30 @@ fn a_survey_without_digests_resumes_if_only_the_end_state_that_it_dropped_differ
         copy(&dir.join("first"), &dir.join(out));
     }
 
-    assert_contains(&assert_ran(&survey("same")), &[RESUMED, "expect.at_end.brokers: was unset, now 3"]);
+    assert_contains(&assert_ran(&survey("same")), &["existing results are kept"]);
+    assert_contains(&fs::read_to_string(dir.join("same/campaign.json")).unwrap(), &["at_end:", "5401bd1"]);
     write(dir, "conf/kafka.yaml", KAFKA.replace("replicas: 3", "replicas: 4"));
     assert_refused(&survey("edited"), REFUSED);
+}
+
+/// The directories are those that release 5401bd1a wrote, and with which it exited with 0.
+#[test]
+fn a_survey_that_was_passed_wrongly_fails_when_it_resumes() {
+    let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/wrong-passes");
+    let light = ["--rate=2", "--seeds=0..1", "--jobs=1"];
+    for (out, subject, symptom) in [
+        ("quorum", ["--cluster=conf", "--fault=kill zookeepers forever"], "at_end"),
+        ("copies", ["mirrored.yaml", "--max-lost=0"], "--max-lost 0"),
+    ] {
+        let dir = project();
+        let dir = dir.path();
+        copy(&stored, dir);
+        copy(&stored.join(out), &dir.join(out));
+
+        let resumed = command(dir).arg("survey").args(subject).args(light).args(["--out", out]).output().unwrap();
+        assert_contains(&assert_exit(&resumed, 1), &[symptom]);
+        assert_contains(&all_output(&resumed), &["running 1 seed again"]);
+    }
 }
 
 #[cfg(unix)]

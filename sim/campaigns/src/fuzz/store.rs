@@ -393,12 +393,20 @@ pub fn read_spec(dir: &Path) -> Result<Option<Spec>, StoreError> {
     Ok(Some(spec))
 }
 
+/// Writes the specification of the campaign in `dir`. Its stored results must be valid under it.
+///
+/// # Errors
+/// The file cannot be written.
+pub fn replace_spec(dir: &Path, spec: &Spec) -> Result<(), StoreError> {
+    let path = dir.join(CAMPAIGN);
+    let text = serde_json::to_vec_pretty(spec).map_err(io::Error::from).map_err(io_error(&path))?;
+    write_atomically(&path, &text)
+}
+
 /// Checks that the directory belongs to this campaign or is new. Returns the build that started it.
 fn check_campaign(dir: &Path, spec: &Spec) -> Result<String, StoreError> {
     let Some(known) = read_spec(dir)? else {
-        let path = dir.join(CAMPAIGN);
-        let text = serde_json::to_vec_pretty(spec).map_err(io::Error::from).map_err(io_error(&path))?;
-        write_atomically(&path, &text)?;
+        replace_spec(dir, spec)?;
         return Ok(spec.build.clone());
     };
     let differences = known.differences(spec);

@@ -5,6 +5,7 @@ pub(crate) mod args;
 mod file_times;
 pub(super) mod inputs;
 pub(super) mod origin;
+mod outdated;
 mod progress;
 pub(super) mod repeat;
 pub(super) mod resume;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use faultline_campaigns::fuzz::own::{self, Options};
 use faultline_campaigns::fuzz::spec::Spec;
-use faultline_campaigns::fuzz::store::{StoreError, read_if_present, read_spec, write_atomically};
+use faultline_campaigns::fuzz::store::{StoreError, read_if_present, read_spec, replace_spec, write_atomically};
 use faultline_import::escape_controls;
 use faultline_report::diff;
 use faultline_report::recording::builds;
@@ -79,6 +79,13 @@ impl Request {
         let has_files = cluster.has_files(invocation) || !cluster.cluster.is_empty();
         let has_own_base = cluster.onto.on.as_deref().is_some_and(|name| library::find(name).is_err());
         let is_built_in = !has_files && !has_own_base && named.is_none_or(|name| library::find(name).is_ok());
+
+        // An expectation changes no event, so the stored runs stay valid. Those that may miss it run again.
+        if has_files && named.is_none() && is_same_command && lacks_only_end_state(&old, &new) {
+            replace_spec(directory, &Spec { scenario: self.spec.scenario.clone(), ..stored })?;
+            return Ok(());
+        }
+
         let mut caveat = "";
         let compared_with = if is_built_in {
             // The command may be missing or spelt differently, so also compare everything that flags can change.
@@ -107,9 +114,6 @@ impl Request {
             inputs.is_unverified = true;
             caveat = "; the timers in today's files are not being tested";
             "the files in the supervisor's timers, which its build did not import".to_owned()
-        } else if named.is_none() && lacks_only_end_state(&old, &new) {
-            inputs.is_unverified = true;
-            "this build's in the expected end state, which its build did not check".to_owned()
         } else {
             return Ok(());
         };
@@ -240,7 +244,7 @@ fn without_timers(scenario: &Scenario) -> Scenario {
 /// Returns whether `old` is the same import without its `at_end`, which release 5401bd1a dropped under `--fault` and
 /// `--cut`. An import derives that expectation from the cluster, so no edit of the files can change it alone.
 fn lacks_only_end_state(old: &Scenario, new: &Scenario) -> bool {
-    is_same(old, new.in_each_cluster(|cluster| cluster.expect.at_end.clear()))
+    !is_same(old, new.clone()) && is_same(old, new.in_each_cluster(|cluster| cluster.expect.at_end.clear()))
 }
 
 fn is_same(old: &Scenario, new: Scenario) -> bool {

@@ -124,6 +124,9 @@ impl Session {
         let stored = results.len();
         // CI gates need the impact of each run, so drop the results without one. Those cases run again.
         results.retain(|_, result| result.decides(&limits));
+        if let Some(store) = &store {
+            super::outdated::forget(store, spec, &limits, &mut results)?;
+        }
         let unrecorded = store.as_ref().map(|store| forget_lost_replays(store, &mut results)).unwrap_or_default();
         for result in results.values_mut() {
             result.enforce(&limits);
