@@ -91,3 +91,12 @@ fn a_campaign_within_one_site_passes_a_sound_cluster_and_fails_a_minimum_of_thre
     let failed = case.sim(&format!("{fuzz} --set min.insync.replicas=3"), 1);
     assert_contains(&failed, &["outside the failed site (limit: --max-outage-outside 1m)"]);
 }
+
+#[test]
+fn shrinking_does_not_fail_the_gate_by_removing_the_producers_outside() {
+    let case = Case::new(ISOLATE_B, TWO_PRODUCERS);
+    case.sim("shrink --scenario case.yaml --seed 0 --max-outage-outside 20s --out small.flt", 0);
+    let replayed = sim_line(case.0.path(), "replay small.flt");
+    let text = crate::common::text(&replayed);
+    assert!(text.contains("outside the failed site (limit") && !text.contains("No other producer"), "{text}");
+}

@@ -58,6 +58,10 @@ pub fn diagnose(
             kind: format!("{}/{mechanism}", cause.id.word()),
             cause: Cause { text: format!("{} {text}", cause.text), ..cause },
         },
+        // Otherwise shrinking would keep any failure of that gate alive by removing the other producers.
+        _ if result.misses_outside && outside::lacks_other_producer(&result.harm) => {
+            Diagnosis { kind: format!("{}/no-producer-outside", cause.id.word()), cause }
+        }
         _ => Diagnosis { kind: cause.id.word().to_owned(), cause },
     });
     (finished, result, diagnosis)

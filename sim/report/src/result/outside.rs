@@ -32,6 +32,11 @@ pub(super) fn name_gate(
     Some(StatedLimit { gate, measured, met: Some(check.met) })
 }
 
+/// Returns whether most of the outage outside counts only because no other producer was connected.
+pub(super) fn lacks_other_producer(harm: &Harm) -> bool {
+    harm.worst_outside().is_some_and(|stall| stall.while_connected() * 2 < stall.outside)
+}
+
 /// Returns the write stall that is the outage outside; `None` if that is a transaction's wait or a lack of producers.
 pub(super) fn worst_stall<'a>(harm: &Harm, impact: &'a Impact) -> Option<&'a WriteStall> {
     let worst = harm.worst_outside().filter(|stall| stall.outside >= harm.no_producer)?;
