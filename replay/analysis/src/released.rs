@@ -51,7 +51,8 @@ pub fn cluster_of(line: &Line) -> Option<&str> {
 
 /// Returns whether the stored message of the failure `id` starts with the name of its check.
 pub fn names_its_check(id: &str, message: &str) -> bool {
-    id.strip_prefix("checks.").is_some_and(|name| message.starts_with(name))
+    id.strip_prefix("checks.")
+        .is_some_and(|name| message.starts_with(name) || message.contains(&format!("(limit: --{name} ")))
 }
 
 /// A guess of an import after which the replicas of a census may not be the real ones.
