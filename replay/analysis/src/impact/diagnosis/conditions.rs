@@ -119,8 +119,13 @@ impl Diagnosis<'_> {
             return Some(Reason::Operation(obstacle).into());
         }
 
+        let partition = self.state.partitions.get(&id)?;
+        if let Some(chain) = partition.leader.and_then(|last| self.uninformed(self.wait(last, id, since)?)) {
+            return Some(chain);
+        }
+
         // One candidate that the controller reaches would be enough.
-        let candidates = self.surviving(&self.state.partitions.get(&id)?.isr);
+        let candidates = self.surviving(&partition.isr);
         let obstacles: Option<Vec<Chain>> =
             candidates.iter().map(|candidate| self.updates(*candidate, since)).collect();
         obstacles?.into_iter().next()
@@ -145,10 +150,13 @@ impl Diagnosis<'_> {
         if let Some(obstacle) = self.without_leader(id) {
             return Some(Reason::Operation(obstacle).into());
         }
-        let leader = partition.leader.filter(|leader| !self.is_lost(*leader))?;
+        let leader = partition.leader?;
         let wait = self.wait(leader, id, since)?;
         if let Some(chain) = self.uninformed(wait) {
             return Some(chain);
+        }
+        if self.is_lost(leader) {
+            return self.leaderless(id, since);
         }
 
         let of_follower = |follower| Some(self.follower(wait, follower)?.behind(Hop::Follower(follower)));
