@@ -55,6 +55,7 @@ fn a_known_bug_does_not_hide_a_missed_limit() {
     assert!(first_line(&report).ends_with("(limit: --max-outage 1m) when ams was cut off from par for 2 min."));
     line_with(&report, &["  Failed ", "NO RECOVERY", "(L-METADATA-CONVERGES)"]);
     assert!(!line_with(&report, &["  Why "]).contains("late-update-metadata"), "{report}");
+    line_with(&report, &["HTML report", ".flt --max-outage 1m"]);
     line_with(&report, &["L-METADATA-CONVERGES: Known bug late-update-metadata"]);
 
     assert_eq!(first_scene(question, 1).0["id"], "write-outage");

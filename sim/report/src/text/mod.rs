@@ -386,6 +386,12 @@ fn write_line(out: &mut String, line: &Line, start: Instant) {
 /// Formats the last lines: the fingerprint and the commands to run next. `again` is the command line that repeats the
 /// run, `page` is the one that writes its HTML report, and `replay` is the replay file of a failed run.
 pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) -> String {
+    next_with_gates(finished, again, page, replay, &[])
+}
+
+/// Like [`next`], for a run that missed `gates`. A replay file stores only the first failure, so the commands that
+/// report on it repeat the gates if that failure is another.
+pub fn next_with_gates(finished: &Finished, again: &str, page: &str, replay: Option<&str>, gates: &[String]) -> String {
     let mut out = String::new();
     let Outcome { fingerprint, events, ended, .. } = &finished.outcome;
     let lasted = about(*ended - Instant::ZERO);
@@ -398,8 +404,10 @@ pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) 
         return out;
     };
     if let Some(file) = replay {
-        row("HTML report", &command(["report", file]));
-        row("trace the cause", &command(["explain", file]));
+        let gates = if is_gate(&violation.law) { &[] } else { gates };
+        let words = || gates.iter().flat_map(|gate| gate.split(' '));
+        row("HTML report", &command(["report", file].into_iter().chain(words())));
+        row("trace the cause", &command(["explain", file].into_iter().chain(words())));
         row("shrink it", &command(["shrink", file]));
         row("step through it", &command(["replay", file, "--step"]));
         if !is_gate(&violation.law) && hosted::flags().is_empty() {

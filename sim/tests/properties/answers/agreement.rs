@@ -41,7 +41,10 @@ fn check_terminal_and_replay(question: &Question, answer: &Answer) -> Result<(),
     same_headline("the terminal", &run, answer)?;
     begins_with_missed_limit(question, answer)?;
     let replay = question.program().args(["replay", "run.flt"]).output().unwrap();
-    same_headline("replay", &replay, answer)?;
+    // A replay file stores only the first failure, and a gate comes after the others.
+    if !answer.has_effect("limit") || !answer.has_effect("invariant") && !answer.has_effect("expectation") {
+        same_headline("replay", &replay, answer)?;
+    }
     same_status("replay", &replay, answer)?;
 
     // `Why` is a short form of the first cause, so they end their first clause alike.

@@ -14,7 +14,7 @@ use faultline_report::rerun::Budget;
 use faultline_report::rerun::allowance::{self, Allowance};
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
-use faultline_report::result::gates::Gates;
+use faultline_report::result::gates::{Gates, as_typed};
 use faultline_report::result::outcome::{Reporter, RunReport};
 use faultline_report::text::summary::Summary;
 use faultline_report::text::{self, details};
@@ -124,7 +124,11 @@ pub(super) fn print_text(
             write!(out, "{}{}", summary.faults(&report.result), report.tables(&finished))?;
         }
         let seeds = plan.seeds.flags();
-        write!(out, "{}", text::next(&finished, &again.with(&seeds), &again.page().with(&seeds), file))?;
+        let mut missed = gates.flags();
+        missed.retain(|gate| report.result.missed_gates().iter().any(|(flag, _)| gate.starts_with(flag)));
+        let missed = Vec::from_iter(missed.iter().map(|gate| as_typed(gate).to_owned()));
+        let (run, page) = (again.with(&seeds), again.page().with(&seeds));
+        write!(out, "{}", text::next_with_gates(&finished, &run, &page, file, &missed))?;
         if !verbose {
             write!(out, "{}", text::next_step("timeline", &again.with(&format!("{seeds} -v"))))?;
         }
