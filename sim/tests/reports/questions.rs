@@ -76,7 +76,8 @@ fn a_fix_that_falls_short_says_so() {
 #[test]
 fn a_split_brain_gets_no_fix_for_another_figure() {
     let report = sim(&format!("run {TWO_SITES} --seed 1 --fault 'link-down controller' --deny split-brain"), true, 1);
-    line_with(&report, &["  Fix ", "None."]);
+    line_with(&report, &["  Class ", "beyond what the cluster was designed for", "fences it"]);
+    line_with(&report, &["  Fix ", "Nothing needs changing in the cluster."]);
 }
 
 #[test]

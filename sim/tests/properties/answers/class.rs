@@ -33,8 +33,12 @@ const SETTINGS: &[(&str, &[&str])] = &[
 ];
 
 /// Generates the failure of a site, of a link or of two brokers, with a limit near its length. There a timer decides
-/// whether the cluster is at fault.
+/// whether the cluster is at fault. One question in four has any faults and gates instead.
 pub(super) fn question(seed: u64) -> Question {
+    if seed % 4 == 3 {
+        return Question::generate_as("classes", seed);
+    }
+
     let random = &mut Random::new(seed, Purpose::Schedule, named("classes"));
     let cluster = Cluster::generate(random);
     let mut question = Question::about(&cluster, "classes", seed);

@@ -66,12 +66,7 @@ fn the_program_does_not_contradict_itself() {
 fn no_single_setting_helps_a_run_whose_class_excuses_the_cluster() {
     let properties: [Property; 3] =
         [("class", class::check_line), ("excuse", class::check_excuse), ("fix", fix::check)];
-    fuzz(property_seeds(4, 32), class::question, &properties);
-}
-
-#[test]
-fn no_single_setting_helps_an_excused_run_with_any_faults() {
-    fuzz(property_seeds(2, 16), |seed| Question::generate_as("excuses", seed), &[("excuse", class::check_excuse)]);
+    fuzz(property_seeds(6, 32), class::question, &properties);
 }
 
 #[test]
@@ -192,7 +187,8 @@ fn fuzz(seeds: Range<u64>, generate: fn(u64) -> Question, properties: &[Property
         }
     }
 
-    println!("seeds {seeds:?}: {red} red, {with_cause} with a cause, {with_class} with a class, {with_fix} with a working fix");
+    println!("seeds {seeds:?}: {red} red, {with_cause} with a cause, {with_class} with a class");
+    println!("{with_fix} red runs have a working fix");
     for (name, Tally { applied, failed }) in &tallies {
         println!("{name}: {failed} counterexamples in {applied} cases");
     }

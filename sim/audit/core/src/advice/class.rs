@@ -30,6 +30,8 @@ pub(super) enum Reason {
     },
     /// The run passes without the faults that only degrade a link, a disk or a CPU.
     Degradation,
+    /// A replaced controller stayed active, but was fenced.
+    FencedController,
     /// Enough servers were left.
     Tolerable,
 }
@@ -39,7 +41,7 @@ impl Reason {
     pub(super) fn is_excuse(&self) -> bool {
         match self {
             Self::Excess(excess) => excess.domain.is_none(),
-            Self::Client { .. } | Self::Degradation => true,
+            Self::Client { .. } | Self::Degradation | Self::FencedController => true,
             Self::Tolerable => false,
         }
     }
@@ -91,6 +93,9 @@ impl Evidence<'_> {
     }
 
     fn reason_of(&self, figure: Figure) -> Reason {
+        if figure == Figure::SplitBrainNs && self.result.impact.stale_controller_fenced == Some(true) {
+            return Reason::FencedController;
+        }
         if !is_of_stalls(figure) {
             // A moment without enough replicas can lose records, however short it is.
             let excess = self.failures.excess_within(Instant::ZERO, Instant::MAX);
@@ -242,6 +247,10 @@ pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
                             Kafka does not fail over";
             (Class::BeyondDesign, evidence.to_owned())
         }
+        Reason::FencedController => {
+            let evidence = "Kafka lets a replaced controller stay active, but fences it, as it did here";
+            (Class::BeyondDesign, evidence.to_owned())
+        }
         Reason::Tolerable => (
             Class::Weakness,
             "neither a lack of voters or replicas nor a cut-off client explains the failure".to_owned(),
@@ -265,7 +274,9 @@ pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
         Reason::Excess(_) => {
             Some(format!("Nothing needs changing, unless the cluster must survive such a failure. {tried}"))
         }
-        Reason::Client { others_pass: true, .. } => Some(format!("Nothing needs changing in the cluster. {tried}")),
+        Reason::Client { others_pass: true, .. } | Reason::FencedController => {
+            Some(format!("Nothing needs changing in the cluster. {tried}"))
+        }
         // The degraded part needs a repair, and so do the connected clients that miss the limit.
         _ => None,
     };

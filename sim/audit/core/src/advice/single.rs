@@ -16,8 +16,8 @@ use crate::platform;
 
 /// With a shorter timeout, a client takes a GC pause of a broker for a failure.
 const MIN_CLIENT_TIMEOUT_MS: u64 = 4_000;
-/// The default of `controller.quorum.fetch.timeout.ms`.
-const QUORUM_TIMEOUT_MS: u64 = 2_000;
+/// Half the default of `controller.quorum.fetch.timeout.ms`.
+const QUORUM_TIMEOUT_MS: u64 = 1_000;
 /// A timeout that outlasts the faults of a run.
 const HOUR_MS: u64 = 3_600_000;
 const FALSE_FAILURES: &str = "shorter pauses count as failures";
