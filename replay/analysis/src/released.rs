@@ -1,11 +1,11 @@
 //! Reads back the data that released types keep as text.
 //!
-//! A [`Cause`], a [`Violation`], a [`Line`] and others have released shapes or stored forms, with sentences where they
+//! A [`Cause`], a `Violation`, a [`Line`] and others have released shapes or stored forms, with sentences where they
 //! would need fields. The analysis depends on how those sentences are put together only here.
 
-use faultline_invariants::{InvariantReport, Violation};
+use faultline_invariants::InvariantReport;
 use faultline_scenario::census::Census;
-use faultline_types::id::{FaultId, Topic};
+use faultline_types::id::FaultId;
 
 use crate::impact::Cause;
 use crate::impact::parts::CauseParts;
@@ -80,11 +80,6 @@ pub fn placement_guess(census: &Census) -> Option<PlacementGuess> {
 /// Returns whether an import's remark is about something that runs leave out and the audit does not.
 pub fn refers_to_audit(remark: &str) -> bool {
     remark.contains("`sim audit`")
-}
-
-/// Returns whether a violation is about a partition of `topic`.
-pub(crate) fn is_about(violation: &Violation, topic: Topic) -> bool {
-    violation.what.contains(&format!("{topic}-"))
 }
 
 /// Replaces each name of a topic or partition for which `rename` has another.
