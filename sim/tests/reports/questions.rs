@@ -56,9 +56,9 @@ fn a_limit_that_is_met_is_printed_with_its_figure() {
 }
 
 #[test]
-fn an_import_adds_no_expectation_to_a_question() {
-    let report = sim(&format!("run {TWO_SITES} --fault 'host-crash north forever'"), false, 0);
-    assert!(report.starts_with("DEGRADED  NO RECOVERY"), "{report}");
+fn an_imported_cluster_that_loses_its_quorum_fails() {
+    let report = sim(&format!("run {TWO_SITES} --fault 'host-crash north forever'"), false, 1);
+    assert_contains(&report, &["NO RECOVERY", "at_end"]);
 }
 
 #[test]

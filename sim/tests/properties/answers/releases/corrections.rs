@@ -46,6 +46,30 @@ const CORRECTIONS: &[Correction] = &[
         explains: |change| change.old.status.verdict == "pass" && has_effect(&change.new, "untested-faults"),
     },
     Correction {
+        version: Version([0, 1, 6]),
+        entry: "A roll whose own simulation takes a partition offline or below min ISR",
+        explains: |change| {
+            let headline = change.new.line("maintenance")["headline"].as_str().unwrap_or_default();
+            change.new.status.exit == Some(1) && headline.contains("the restarts left")
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "apply to a planned stop too",
+        explains: |change| {
+            let had_no_run = change.old.line("summary").is_null() && !change.old.line("maintenance").is_null();
+            had_no_run && !change.new.line("summary").is_null() && change.old.status.exit <= change.new.status.exit
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "`unsafe-stop` and `slow-reads` follow from measurements",
+        explains: |change| {
+            let is_new = |id| !has_effect(&change.old, id) && has_effect(&change.new, id);
+            change.old.status.verdict == "pass" && ["unsafe-stop", "slow-reads"].into_iter().any(is_new)
+        },
+    },
+    Correction {
         version: Version([0, 1, 5]),
         entry: "misses limits on outages, availability and failed sends",
         explains: |change| {
