@@ -30,7 +30,7 @@ fn the_recipe_passes_a_sound_cluster_and_fails_each_weakness() {
     let recipe = |flags: &str, status| assert_exit(&sim_line(dir.path(), &format!("{line}{flags}")), status);
     write(dir.path(), "mine.yaml", SOUND);
     assert_contains(
-        &recipe("", 0),
+        &recipe(" -v", 0),
         &[
             "fault budget one-site",
             "(--allow isr-in-one-site)",

@@ -3,8 +3,8 @@
 mod answer;
 mod blame;
 mod chains;
-mod first_block;
 mod classes;
+mod first_block;
 mod first_screen;
 mod harm;
 mod incidents;

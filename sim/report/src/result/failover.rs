@@ -28,8 +28,14 @@ pub struct Failover {
     pub rto: Option<Span>,
     /// Moment of the failback, with its own RTO.
     pub failback: Option<(Instant, Option<Span>)>,
-    /// The cluster that the applications left permanently, if writes resumed and every other cluster recovered.
-    pub abandoned: Option<ClusterId>,
+}
+
+/// Returns the cluster that the applications left permanently, if writes resumed and every other cluster recovered.
+pub(super) fn abandoned(failover: &Failover, scenario: &Scenario, finished: &Finished) -> Option<ClusterId> {
+    let source = scenario.mirrors[failover.mirror].from;
+    let mut clusters = scenario.cluster_ids().zip(&finished.clusters);
+    let others_recovered = clusters.all(|(id, (_, results))| id == source || results.recovery.is_some());
+    (failover.rto.is_some() && failover.failback.is_none() && others_recovered).then_some(source)
 }
 
 /// Collects the observations that a [`Failover`] needs besides the impact.
@@ -73,21 +79,14 @@ impl Moves {
         let pause = workload.interval(workload.producer_count()) * u64::from(workload.partition_count());
         let outages = Outages::new(impact, &self.started, pause, finished.outcome.ended);
 
-        let rto = outages.recovery_time(disaster);
-        let source = scenario.mirrors[mirror].from;
-        let mut clusters = scenario.cluster_ids().zip(&finished.clusters);
-        let others_recovered = clusters.all(|(id, (_, results))| id == source || results.recovery.is_some());
-        let has_taken_over = rto.is_some() && self.failback.is_none() && others_recovered;
-
         Some(Failover {
             mirror,
             at,
             disaster,
             unmirrored: lag.records,
             rpo: if lag.records == 0 { Span::ZERO } else { disaster.since(sampled - lag.age) },
-            rto,
+            rto: outages.recovery_time(disaster),
             failback: self.failback.map(|at| (at, outages.recovery_time(at))),
-            abandoned: has_taken_over.then_some(source),
         })
     }
 }

@@ -81,7 +81,7 @@ pub fn outage_outside(marks: &Marks) -> Option<Span> {
 /// cluster's state nor its copies of records are lasting harm. JSON and the gates keep the marks of the whole run.
 pub fn shown(result: &RunResult) -> Marks {
     let mut marks = result.verdict.figures.more.marks.clone();
-    let Some(abandoned) = result.failover.and_then(|failover| failover.abandoned) else { return marks };
+    let Some(abandoned) = result.abandoned else { return marks };
 
     if !marks.1.open.writes && !marks.1.open.reads {
         marks.0.remove(&Mark::NoRecovery);

@@ -103,6 +103,8 @@ pub struct RunResult {
     pub code: Option<Code>,
     /// The measured harm.
     harm: Harm,
+    /// The cluster that a failover has left behind, if that failover worked.
+    pub(crate) abandoned: Option<faultline_types::id::ClusterId>,
     /// The applications' failovers and failbacks.
     pub(crate) moves: Vec<Move>,
     /// The lost records, by whether another cluster has them.
@@ -226,6 +228,7 @@ impl RunResult {
             mirrors: Vec::new(),
             code: None,
             failover: None,
+            abandoned: None,
             harm: Harm::default(),
             moves: Vec::new(),
             survival: Survival::default(),

@@ -11,7 +11,7 @@ use faultline_types::observation::Observed;
 use faultline_types::waits::Inspector;
 
 use super::effects::{guests, steps, violations};
-use super::failover::Moves;
+use super::failover::{self, Moves};
 use crate::result::RunResult;
 use crate::text::compaction::Compaction;
 use crate::text::{self, details, invariants, mirrors, numbers};
@@ -79,6 +79,7 @@ impl RunReport {
         let run_timeline = run_timeline.complete(&recorder);
         let mut result = RunResult::new(&scenario, finished, recorder);
         result.failover = moves.finish(&scenario, finished, &result.impact);
+        result.abandoned = result.failover.and_then(|moved| failover::abandoned(&moved, &scenario, finished));
 
         let ended = finished.outcome.ended;
         let deployment = scenario.deployment();

@@ -100,8 +100,14 @@ impl Fixes {
             return Self { class: None, ..fixes };
         }
         let class = stored_class::of(result).cloned().or(fixes.class.take()).unwrap_or_else(|| {
-            let reason = "a run with real clients, guests or Kafka's own code is not repeated with other settings";
-            Classification::not_established(reason)
+            let subject = if is_hosted(&plan.scenario) {
+                "Kafka's own code"
+            } else if plan.scenario.guests.is_empty() {
+                "real clients"
+            } else {
+                "guests"
+            };
+            Classification::not_established(format!("a run with {subject} is not repeated with other settings"))
         });
         if class.no_change.is_some() {
             set_first_fix(result, class.no_change.clone());

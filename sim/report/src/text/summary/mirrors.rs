@@ -139,7 +139,7 @@ impl Summary<'_> {
         let first = &result.findings()[0];
         let reread: u64 = result.moves.iter().map(|moved| moved.reread).sum();
 
-        if let Some(source) = failover.abandoned.and_then(|id| scenario.name_of_cluster(id))
+        if let Some(source) = result.abandoned.and_then(|id| scenario.name_of_cluster(id))
             && marks::shown(result).is_empty()
             && matches!(first.kind, Kind::LostRecords | Kind::SkippedRecords | Kind::NotRecovered)
         {
