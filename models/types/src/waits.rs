@@ -39,8 +39,8 @@ pub trait Facts {
     fn cpu(&self, process: ProcessId) -> Option<Delay>;
     /// Returns the time until a process's disk requests complete; `None` if it has none.
     fn disk(&self, process: ProcessId) -> Option<Delay>;
-    /// Returns the replicas that are catching up, in the clusters whose logs have stated sizes. They are a
-    /// `Vec<CopyProgress>`, which is internal.
+    /// Returns the facts whose types are internal, as an `InternalFacts`: the replicas that are catching up, and the
+    /// subjects of the unmet liveness conditions.
     #[doc(hidden)]
     fn copies(&self) -> &dyn std::any::Any {
         &()
