@@ -25,7 +25,7 @@ pub(super) enum Reason {
         evidence: String,
         /// Whether the clients that stayed connected met the limit.
         others_pass: bool,
-        /// Whether `--max-outage-outside` would judge the run as those clients saw it.
+        /// Whether `--max-outage-outside` would check the run as those clients saw it.
         has_better_gate: bool,
     },
     /// The run passes without the faults that only degrade a link, a disk or a CPU.
@@ -68,7 +68,7 @@ impl Reason {
 pub(super) enum Singles {
     /// One makes the run pass with five seeds.
     OnePasses,
-    /// This many were tried in vain.
+    /// This many were tried without success.
     NonePasses(u64),
     Untested(Untested),
 }
@@ -283,7 +283,7 @@ pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
     Classification { class: Some(class), evidence, no_change }
 }
 
-/// States that single settings were tried in vain.
+/// States that single settings were tried without success.
 pub(super) fn none_passes(count: u64, next_step: Option<&str>) -> String {
     let text = format!("No single setting makes this run pass ({count} tested).");
     match next_step {

@@ -27,7 +27,7 @@ const EVENTS_FACTOR: u64 = 4;
 /// The result of the experiments.
 pub(super) struct Classified {
     pub(super) classification: Classification,
-    /// The statement that no single setting helps, if all were tried in vain.
+    /// The statement that no single setting helps, if all were tried without success.
     pub(super) no_setting: Option<String>,
 }
 

@@ -58,7 +58,7 @@ pub struct Fixes {
     untested: Vec<(Untested, BTreeSet<String>)>,
     /// The class of a run that fails its command.
     class: Option<Classification>,
-    /// The statement that no single setting helps, if all were tried in vain.
+    /// The statement that no single setting helps, if all were tried without success.
     no_setting: Option<String>,
     /// Number of further reruns that the class took.
     class_reruns: u32,
