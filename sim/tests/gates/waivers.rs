@@ -108,3 +108,17 @@ fn a_denied_finding_fails_a_campaign_on_generated_clusters() {
     assert_exit(&output, 1);
     assert_contains(&String::from_utf8_lossy(&output.stdout), &["clusters generated from", "no-controller"]);
 }
+
+#[test]
+fn a_mirror_need_not_catch_up_without_a_broker_that_its_supervisor_left_down() {
+    let timers = "{brokers: {platform: systemd, start_limit: {burst: 2, interval: 60s}}}";
+    for (cluster, host) in [("standby", "server.fra"), ("active", "server.lon")] {
+        let scenario = format!(
+            "base: lost-tasks-forgotten\nclusters: {{standby: {{kafka: {{defects: []}}}}}}\n\
+             supervisor: {{clusters: {{{cluster}: {timers}}}}}\n\
+             schedule: {{faults: [{{at: 5s, for: 20s, fault: fail-disk, host: {host}}}]}}\n"
+        );
+        let (summary, violated) = run(&scenario, "", 0);
+        assert!(violated.is_empty() && summary["recovered"] == false, "{cluster}: {summary:#}");
+    }
+}

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use faultline_invariants::{Assessment, CheckerConfig, Permit, ProcessKind as Kind, Survivors};
+use faultline_invariants::{Assessment, CheckerConfig, Damage, Permit, ProcessKind as Kind, Survivors};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::mirror::Mirror;
@@ -13,6 +13,8 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
+use faultline_types::opaque;
+use faultline_types::supervisor::SupervisorEvent;
 use faultline_types::time::Instant;
 
 use super::checker::checker_config;
@@ -22,6 +24,8 @@ use super::permanent::Effect;
 #[derive(Clone, Debug)]
 pub(super) struct MirrorDamage {
     survivors: Survivors,
+    /// Whether a supervisor has left a node down, which is as permanent as such a fault.
+    pub(super) has_abandoned_node: bool,
     workers: Vec<ProcessId>,
     source: Side,
     target: Side,
@@ -53,7 +57,7 @@ impl MirrorDamage {
             }
             Side { config: Arc::new(config), partitions: ChunkedMap::new() }
         });
-        Self { survivors: Survivors::default(), workers, source, target }
+        Self { survivors: Survivors::default(), has_abandoned_node: false, workers, source, target }
     }
 
     pub(super) fn add(&mut self, effect: Effect) {
@@ -66,6 +70,11 @@ impl MirrorDamage {
     pub(super) fn observe(&mut self, seen: &Observed) {
         if matches!(seen.what, Observation::Up) {
             self.survivors.on_up(seen.process);
+        }
+        if matches!(&seen.what, Observation::Supervisor { event } if opaque::event(event) == SupervisorEvent::Abandoned)
+        {
+            self.add(Effect::Damage(Damage::Stopped(vec![seen.process])));
+            self.has_abandoned_node = true;
         }
         self.source.observe(seen);
         self.target.observe(seen);

@@ -222,7 +222,7 @@ impl MirrorRunChecker {
 
     /// Returns the results. `ended_early` is true if the run was aborted.
     pub fn finish(mut self, now: Instant, ended_early: bool) -> MirrorVerdict {
-        if !self.permanent.is_empty() {
+        if !self.permanent.is_empty() || self.damage.has_abandoned_node {
             waive_catch_up(&mut self.checker, self.damage.waivers());
         }
         let is_behind = !ended_early && self.quiet.is_some() && !self.checker.is_caught_up(now);
