@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
-use faultline_report::result::marks::Mark;
+use faultline_report::result::marks::{self, Mark};
 use faultline_report::result::scorecard::Scorecard;
 use faultline_report::text::numbers::percent;
 use faultline_run::run::Finished;
@@ -19,10 +19,11 @@ pub(crate) const GOAL_OUTAGE: Span = Span::from_secs(60);
 pub(crate) fn of(finished: &Finished, result: &RunResult) -> Vec<(&'static str, String)> {
     let Scorecard { metrics, more } = result.scorecard();
     let span = |span: Span| if span == Span::ZERO { "none".to_owned() } else { about(span) };
-    let is_down = more.marks.has(Mark::NoRecovery);
+    let marks = marks::shown(result);
+    let is_down = marks.has(Mark::NoRecovery);
     // The length of an outage that never ends is only that of the run.
     let is_permanent = is_down && result.impact.worst_stall().is_some_and(|stall| !stall.resumed);
-    let meets_goal = more.marks.is_empty() && metrics.write_outage_ns <= GOAL_OUTAGE && result.status() != Status::Fail;
+    let meets_goal = marks.is_empty() && metrics.write_outage_ns <= GOAL_OUTAGE && result.status() != Status::Fail;
 
     let mut all = vec![
         ("Goal", if meets_goal { "met" } else { "missed" }.to_owned()),

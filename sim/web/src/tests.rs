@@ -261,6 +261,7 @@ fn a_mirror_fails_over_and_back() {
     let refused = edit(&lost, &add(&site("london"), "fail-back", 50_000)).unwrap_err();
     assert!(refused.contains("needs a failover"), "{refused}");
     let away = edit(&lost, &add(&site("frankfurt"), "fail-over", 30_000)).unwrap();
+    assert_ne!(figures(&away)["Write outage"], "permanent");
     let back = edit(&away, &add(&site("london"), "fail-back", 150_000)).unwrap();
     let figures = figures(&back);
     // The operator acts after 10 s, and the clients start within 5 to 10 s.
