@@ -75,18 +75,12 @@ impl Members {
         self.clusters.of(cluster)
     }
 
-    /// Registers the permanent faults of `schedule` with the checkers. Observations alone do not show that a fault is
-    /// permanent.
+    /// Registers `schedule` with the checkers. Observations alone show neither that a fault is permanent, nor its ports
+    /// and rates.
     pub(crate) fn set_schedule(&mut self, schedule: &Schedule) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.set_schedule(schedule));
         self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
-    }
-
-    /// Drops the bounds on figures that `scenario` does not have.
-    pub(crate) fn keep_bounds_of(&mut self, scenario: &Scenario) {
-        if let Some(figures) = &mut self.figures {
-            figures.keep_bounds_of(scenario);
-        }
+        self.figures.iter_mut().for_each(|figures| figures.set_schedule(schedule));
     }
 
     pub(crate) fn patch_upgrades(&mut self, bugs: &[Defect]) {

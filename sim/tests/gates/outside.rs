@@ -1,6 +1,8 @@
 //! The gate on the write outage outside the failed site.
 
+use models::random::{Purpose, Random, named};
 use serde_json::Value;
+use sweeps::property_seeds;
 
 use super::Case;
 use crate::common::{assert_contains, assert_refused, of_type, parse_lines, sim_line};
@@ -42,6 +44,59 @@ fn a_fault_that_lets_a_producer_through_excuses_none_of_its_stall() {
         let faults = format!("{{at: 1s, for: 75s, between: [far, [n1, n2, n3]], fault: {fault}}}, {stall}");
         let summary = Case::new(&faults, TWO_PRODUCERS).summary(GATE, exit);
         assert!(seconds(&summary, "write_outage_ns") >= 64, "{fault}: {summary}");
+    }
+}
+
+#[test]
+fn a_generated_bystander_that_begins_with_a_stall_excuses_none_of_it() {
+    const HARMLESS: [&str; 5] = [
+        "cut, ports: 2181",
+        "cut, ports: 9093",
+        "loss, percent: 1%",
+        "corrupt, percent: 5%",
+        "flap, down: 10ms, up: 30s",
+    ];
+    const PARTIAL: [&str; 3] = ["cut, mode: refuse", "loss, percent: 25%", "flap, down: 2s, up: 20s"];
+
+    for seed in property_seeds(4, 40) {
+        let mut random = Random::new(seed, Purpose::Schedule, named("bystanders"));
+        let times = format!("at: {}ms, for: {}s", random.within(0, 5_000), random.within(65, 75));
+        // Each stalls only the producer on `far`, so no other one shows the outage.
+        let stall =
+            *random.pick(&["delay, delay: 20s, between: [far, [n1, n2, n3]]", "rate, rate: 1kbit, between: [far, n2]"]);
+        let bystander = if random.chance(2, 3) { *random.pick(&HARMLESS) } else { *random.pick(&PARTIAL) };
+        let route = *random.pick(&["between: [far, [n1, n2, n3]]", "from: far, to: n2", "from: [n1, n3], to: far"]);
+
+        let faults = format!("{{{times}, fault: {stall}}}, {{{times}, {route}, fault: {bystander}}}");
+        let summary = Case::new(&faults, TWO_PRODUCERS).summary(&format!("--seed {seed}"), 0);
+        assert!(seconds(&summary, "write_outage_ns") >= 10, "seed {seed}: {faults}: {summary}");
+        assert_eq!(summary["write_outage_outside_ns"], summary["write_outage_ns"], "seed {seed}: {faults}");
+    }
+}
+
+#[test]
+fn an_allowed_stranded_leader_hides_no_other_outage_of_a_generated_schedule() {
+    let gate = "expect: {checks: [{name: max-outage-outside-unless-stranded, write_outage_outside: <= 60s}]}";
+    for seed in property_seeds(4, 40) {
+        let mut random = Random::new(seed, Purpose::Schedule, named("stranded"));
+        let length = random.within(62, 80);
+        let mut faults = format!("{{at: 1s, for: {length}s, fault: cut, from: [n1, n3], to: n2, ports: 9092}}");
+        let mut end = length + 1;
+        if random.chance(1, 2) {
+            let downtime = random.within(5, 40);
+            faults += &format!(", {{at: {length}s, for: {downtime}s, fault: kill, process: broker2}}");
+            end = length + downtime;
+        }
+
+        let has_other_outage = seed % 2 == 1;
+        if has_other_outage {
+            let at = end + *random.pick(&[0, 10, 50]);
+            faults += &format!(", {{at: {at}s, for: 70s, fault: kill, process: [broker1, broker3]}}");
+            end = at + 70;
+        }
+        let more = format!("{gate}\nphases: {{faults: {}s}}", end + 1);
+        let summary = Case::new(&faults, &more).summary(&format!("--seed {seed}"), i32::from(has_other_outage));
+        assert!(seconds(&summary, "write_outage_ns") > 60, "seed {seed}: {faults}: {summary}");
     }
 }
 
@@ -102,7 +157,7 @@ fn only_stranded_leaders_fail_a_sound_cluster_within_one_site() {
 
     let fuzz = format!("{fuzz} --allow stranded-leader");
     let passed = case.sim(&fuzz, 0);
-    assert_contains(&passed, &["PASS  8 schedules", "Exempt by --allow stranded-leader: ", "outage outside"]);
+    assert_contains(&passed, &["PASS  8 schedules", "Allowed by --allow stranded-leader: ", "outage outside"]);
     let failed = case.sim(&format!("{fuzz} --set min.insync.replicas=3"), 1);
     assert_contains(&failed, &["outside the failed site (limit: --max-outage-outside 1m)"]);
 }

@@ -6,6 +6,7 @@ use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::Figure;
 use faultline_scenario::expect::impact::FigureBound;
+use faultline_scenario::schedule::Schedule;
 use faultline_scenario::units::show_span;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::Observed;
@@ -16,7 +17,7 @@ use super::harm::{Harm, PendingHarm};
 use super::open::{OpenOutages, WorkloadEnd};
 use super::slow::SlowWrites;
 use super::supervisor::Trouble;
-use super::{Assessment, Impact, Recorder, Survival, assess, stop_diagnosing, supervisor_troubles};
+use super::{Assessment, Impact, Recorder, Survival, assess, describe_faults, stop_diagnosing, supervisor_troubles};
 use crate::checks::checker::CheckResults;
 use crate::checks::expectations::{Met, shown};
 use crate::timeline::about;
@@ -53,10 +54,9 @@ impl FigureChecker {
         Some(Self { bounds, recorder, visibility })
     }
 
-    /// Drops the bounds that the scenario of a forked run no longer has.
-    pub fn keep_bounds_of(&mut self, scenario: &Scenario) {
-        let kept = FigureBound::all(scenario);
-        self.bounds.retain(|bound| kept.contains(bound));
+    /// Supplies the run's schedule.
+    pub fn set_schedule(&mut self, schedule: &Schedule) {
+        describe_faults(&mut self.recorder, schedule);
     }
 
     /// Handles an observation.

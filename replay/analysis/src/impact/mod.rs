@@ -64,7 +64,7 @@ pub use diagnosis::Relief;
 pub use downstream_loss::Survival;
 pub use kind::CauseKind;
 pub use recorder::{
-    Assessment, Recorder, assess, deleted_early, stop_diagnosing, supervisor_troubles, untested_faults,
+    Assessment, Recorder, assess, deleted_early, describe_faults, stop_diagnosing, supervisor_troubles, untested_faults,
 };
 pub use retention::shortest_retention;
 pub use steps::StepResult;

@@ -185,6 +185,7 @@ impl Recorder {
         for cluster in self.clusters.all_mut() {
             cluster.state.faults.plan(schedule);
         }
+        describe_faults(&mut self, schedule);
         self
     }
 
@@ -468,6 +469,15 @@ pub fn supervisor_troubles(recorder: &Recorder) -> Vec<Trouble> {
 pub fn stop_diagnosing(recorder: &mut Recorder) {
     for cluster in recorder.clusters.all_mut() {
         cluster.diagnoses = false;
+    }
+}
+
+/// Supplies the ports and rates of a run's faults, which decide whether they cut a client off. Unlike
+/// [`Recorder::with_schedule`], it may be called at any time before the run's end.
+pub fn describe_faults(recorder: &mut Recorder, schedule: &Schedule) {
+    let schedule = Arc::new(schedule.clone());
+    for cluster in recorder.clusters.all_mut() {
+        cluster.state.fault_log.set_schedule(schedule.clone());
     }
 }
 

@@ -21,7 +21,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::Replication;
 use super::faults::{self, Fault, Faults};
-use super::harm::{PartitionLog, Separations};
+use super::harm::{FaultLog, PartitionLog};
 use super::migration::Migration;
 use super::obstacle::Obstacle;
 use super::operations::{Identity, Operations, StepName};
@@ -101,7 +101,7 @@ pub(super) struct State {
     pub(super) partitions: ChunkedMap<TopicPartition, Partition>,
     /// The partitions' outages, for the record of harm.
     pub(super) service: PartitionLog,
-    pub(super) separations: Separations,
+    pub(super) fault_log: FaultLog,
     /// The `acks` of each real client's latest record.
     pub(super) real_acks: ChunkedMap<ProcessId, Acks>,
 }
@@ -203,6 +203,7 @@ impl State {
             voters: zookeepers.chain(controllers.map(|(_, process)| process).filter(|_| !migrates)).collect(),
             migration: migrates.then(Box::default),
             topics: TopicNames::of(&scenario),
+            fault_log: FaultLog::new(&scenario),
             operations: Operations::default(),
             sizes: SizeLog::default(),
             preset: faultline_scenario::start::preset(&scenario),
@@ -240,7 +241,6 @@ impl State {
             succession: Succession::default(),
             partitions: ChunkedMap::new(),
             service: PartitionLog::new(start),
-            separations: Separations::default(),
             real_acks: ChunkedMap::new(),
         }
     }
@@ -250,7 +250,7 @@ impl State {
         self.now = seen.at;
         self.faults.advance(seen.at);
         SizeLog::observe(self, seen);
-        Separations::observe(self, seen);
+        FaultLog::observe(self, seen);
         let changes = self.operations.observe(seen, &self.scenario.cluster.kafka);
         changes.iter().for_each(|change| self.on_change(change));
         if self.ensembles.observe(seen) {
@@ -303,13 +303,13 @@ impl State {
                     text: text.clone(),
                     scope: (**scope).clone(),
                 };
-                self.separations.begin(*fault, active.class, scope, self.now);
+                self.fault_log.begin(*fault, active.class, scope, &self.deployment.processes, self.now);
                 self.faults.begin(*fault, active, &self.deployment);
                 self.last_fault = Some(self.now);
             }
             Observation::FaultEnd { fault } => {
                 self.faults.end(*fault, self.now);
-                self.separations.end(*fault, self.now);
+                self.fault_log.end(*fault, self.now);
                 self.last_fault = Some(self.now);
             }
             Observation::Down { cause, .. } => self.on_down(process, cause),

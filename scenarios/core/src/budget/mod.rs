@@ -6,6 +6,7 @@
 mod exposure;
 mod incident;
 mod steps;
+mod stranded;
 mod victims;
 
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ use serde::{Deserialize, Serialize};
 pub use self::exposure::{IsrRisks, has_eligible_replicas};
 pub use self::incident::{Incident, has_permanent_losses, incidents};
 pub use self::steps::{has_steps, schedule_with_steps};
+pub use self::stranded::stranded_hosts;
 use self::victims::Servers;
 use crate::Scenario;
 

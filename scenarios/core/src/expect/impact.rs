@@ -12,6 +12,8 @@ const TOTALS: &str = "totals";
 pub(crate) const CHECKS: &str = "checks";
 /// The name of the check that stands for the gate `--max-outage-outside`.
 const MAX_OUTAGE_OUTSIDE: &str = "max-outage-outside";
+/// The name of that check under `--allow stranded-leader`.
+const UNLESS_STRANDED: &str = "max-outage-outside-unless-stranded";
 
 /// The ids of the findings for which `--deny` adds a check of that name. A test of the audit's policy keeps it complete.
 const DENIABLE: &[&str] = &[
@@ -73,7 +75,12 @@ impl FigureBound {
 
     /// Returns whether it stands for the gate `--max-outage-outside`.
     pub fn is_outside_gate(&self) -> bool {
-        self.figure == Figure::WriteOutageOutside && self.name() == Some(MAX_OUTAGE_OUTSIDE)
+        self.figure == Figure::WriteOutageOutside && matches!(self.name(), Some(MAX_OUTAGE_OUTSIDE | UNLESS_STRANDED))
+    }
+
+    /// Returns whether it is that gate, and leaves out the times at which a leader is stranded.
+    pub fn allows_stranded_leader(&self) -> bool {
+        self.is_outside_gate() && self.name() == Some(UNLESS_STRANDED)
     }
 
     pub(crate) fn section(&self) -> &'static str {
@@ -91,7 +98,8 @@ impl FigureBound {
 
     /// Returns the id under which a run fails, such as `totals.write_outage`.
     pub fn id(&self) -> String {
-        format!("{}.{}", self.section(), self.name().unwrap_or(self.figure.word()))
+        let name = if self.is_outside_gate() { Some(MAX_OUTAGE_OUTSIDE) } else { self.name() };
+        format!("{}.{}", self.section(), name.unwrap_or(self.figure.word()))
     }
 
     /// Describes the expectation: `write_outage <= 1m`.
@@ -117,6 +125,15 @@ impl Expect {
     /// Removes the bounds on figures, and returns them in their stored form.
     pub(crate) fn take_figure_bounds(&mut self) -> Vec<MetricCheck> {
         self.guests.extract_if(.., |check| FigureBound::load(check).is_some()).collect()
+    }
+}
+
+/// Makes the gate `--max-outage-outside`, if there is one, leave out the times at which a leader is stranded.
+pub fn allow_stranded_leader(expect: &mut Expect) {
+    for check in &mut expect.guests {
+        if FigureBound::load(check).is_some_and(|bound| bound.is_outside_gate()) {
+            UNLESS_STRANDED.clone_into(&mut check.name);
+        }
     }
 }
 

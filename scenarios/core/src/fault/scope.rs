@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_types::id::{HostId, ProcessId};
+use faultline_types::id::{HostId, Port, ProcessId};
 use faultline_types::observation::FaultScope;
 
 use crate::Scenario;
@@ -69,6 +69,21 @@ pub fn of(
         text = format!("{text}: no effect, because no process currently has that role");
     }
     (scope, text)
+}
+
+/// Returns whether a fault matches the requests or the responses of a connection from `client` to a listening port of
+/// `server`. `has_link` says whether a directed pair of hosts is in the fault's scope.
+pub fn hits_connection(
+    fault: &Fault,
+    has_link: impl Fn((HostId, HostId)) -> bool,
+    client: HostId,
+    server: HostId,
+    port: Port,
+) -> bool {
+    let ports = fault.route().map(|route| &route.ports).filter(|ports| **ports != Ports::default());
+    let hits_requests = ports.is_none_or(|ports| ports.dst.contains(&port)) && has_link((client, server));
+    let hits_responses = ports.is_none_or(|ports| ports.src.contains(&port)) && has_link((server, client));
+    hits_requests || hits_responses
 }
 
 /// Returns the ordered pairs of hosts that each belong to a group but have no group in common.

@@ -16,7 +16,7 @@ use crate::catalog::{self, Class, Entry, Severity};
 
 /// The id that stands for all known bugs.
 pub const KNOWN_BUGS: &str = "known-bugs";
-/// The id that exempts a campaign's schedules with a stranded leader from `--max-outage-outside`.
+/// The id that leaves the times at which a leader is stranded out of a campaign's `--max-outage-outside`.
 pub const STRANDED_LEADER: &str = "stranded-leader";
 /// The id that stands for every warning of a run.
 pub const DEGRADED: &str = "degraded";

@@ -1,6 +1,5 @@
 //! Adds the incidents of a fault budget to a run, each once the cluster has caught up after the one before.
 
-use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -29,7 +28,7 @@ pub(super) fn case_of(configuration: &Scenario, schedule: Schedule, seed: u64, m
 /// The incidents of one seed.
 #[derive(Debug)]
 pub(super) struct Incidents<'a> {
-    configuration: Cow<'a, Scenario>,
+    configuration: &'a Scenario,
     min_phase: Span,
     pending: VecDeque<Incident>,
     /// The case so far. At any time, a fresh run of it repeats what the live run has done.
@@ -38,8 +37,8 @@ pub(super) struct Incidents<'a> {
 
 impl<'a> Incidents<'a> {
     /// Schedules the first incident.
-    pub(super) fn new(configuration: Cow<'a, Scenario>, incidents: Vec<Incident>, seed: u64, min_phase: Span) -> Self {
-        let case = case_of(&configuration, Schedule::default(), seed, min_phase);
+    pub(super) fn new(configuration: &'a Scenario, incidents: Vec<Incident>, seed: u64, min_phase: Span) -> Self {
+        let case = case_of(configuration, Schedule::default(), seed, min_phase);
         let mut this = Self { configuration, min_phase, pending: incidents.into(), case };
         this.add_next(Span::ZERO);
         this
@@ -47,7 +46,7 @@ impl<'a> Incidents<'a> {
 
     /// Wraps a case whose schedule is complete.
     pub(super) const fn none(configuration: &'a Scenario, case: Case) -> Self {
-        Self { configuration: Cow::Borrowed(configuration), min_phase: Span::ZERO, pending: VecDeque::new(), case }
+        Self { configuration, min_phase: Span::ZERO, pending: VecDeque::new(), case }
     }
 
     /// Returns whether an incident has yet to be scheduled.
@@ -98,6 +97,6 @@ impl<'a> Incidents<'a> {
     }
 
     fn set_schedule(&mut self, schedule: Schedule, min_phase: Span) {
-        self.case = case_of(&self.configuration, schedule, self.case.seeds.faults, min_phase);
+        self.case = case_of(self.configuration, schedule, self.case.seeds.faults, min_phase);
     }
 }

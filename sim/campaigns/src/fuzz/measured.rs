@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::impact::Recorder;
+use faultline_analysis::impact::{Recorder, describe_faults};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Tee;
 use faultline_record::record::Checkpoint;
@@ -77,6 +77,7 @@ impl<R: Runner> Runner for Measured<R> {
         };
         let mut resumed = Resumed { recorder, scenario: &case.scenario, is_first: true };
         let finished = self.inner.run(warmed_up, case, &mut Tee(&mut resumed, watcher), on_checkpoint);
+        describe_faults(&mut resumed.recorder, &case.schedule);
         let metrics = RunResult::new(&case.scenario, &finished, resumed.recorder).scorecard();
         (finished, Some(metrics))
     }

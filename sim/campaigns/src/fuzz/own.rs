@@ -1,10 +1,9 @@
 //! Campaigns on a cluster as given: their options, and the cases that those select.
 
-use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::impact::{Recorder, stop_diagnosing};
+use faultline_analysis::impact::{Recorder, describe_faults, stop_diagnosing};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_record::record::Record;
@@ -26,7 +25,7 @@ use super::case::{self, Forks, Runner, StartedUp};
 use super::incidents::{Incidents, case_of};
 use super::measured::Measured;
 use super::scored::ScoredCase;
-use super::stranded::{has_outside_gate, strands_a_leader, without_outside_gate};
+use super::stranded::strands_a_leader;
 
 /// Start of the comment that holds the options in a campaign's scenario.
 const HEADER: &str = "# Campaign options: ";
@@ -50,7 +49,7 @@ pub struct Options {
     /// The losses that the budget leaves out.
     #[serde(default, skip_serializing_if = "IsrRisks::is_none")]
     pub accepted: IsrRisks,
-    /// Whether the schedules that [strand a leader](super::stranded) are exempt from `--max-outage-outside`.
+    /// Whether `--max-outage-outside` leaves out the times at which a leader is stranded.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allows_stranded_leader: bool,
 }
@@ -197,6 +196,7 @@ impl<'a> Cases<'a> {
             let finished = run_recorded(&mut recorder, diagnoses, &mut |watcher| {
                 incidents.unfold(warmed_up, watcher, keep).finish(watcher, keep)
             });
+            describe_faults(&mut recorder, &incidents.case.schedule);
             let card = RunResult::new(&incidents.case.scenario, &finished, recorder).scorecard();
             (finished, Some(card))
         });
@@ -222,20 +222,14 @@ impl<'a> Cases<'a> {
     }
 
     fn incidents<'c>(&self, configuration: &'c Scenario, seed: u64) -> Incidents<'c> {
-        let Options { fault_budget, accepted, allows_stranded_leader, .. } = self.options;
+        let Options { fault_budget, accepted, .. } = self.options;
         let Some(budget) = fault_budget else { return Incidents::none(configuration, self.unrestricted(seed)) };
-        let checked = if allows_stranded_leader && has_outside_gate(configuration) && self.strands_a_leader(seed) {
-            Cow::Owned(without_outside_gate(configuration))
-        } else {
-            Cow::Borrowed(configuration)
-        };
-
         if budget::has_steps(self.swarm.configuration, self.swarm.profile) {
             let schedule = self.schedule_with_steps(budget, seed);
-            return Incidents::none(configuration, case_of(&checked, schedule, seed, self.min_phase()));
+            return Incidents::none(configuration, case_of(configuration, schedule, seed, self.min_phase()));
         }
         let incidents = budget::incidents(configuration, self.swarm.profile, budget, accepted, seed);
-        Incidents::new(checked, incidents, seed, self.min_phase())
+        Incidents::new(configuration, incidents, seed, self.min_phase())
     }
 
     fn schedule_with_steps(&self, budget: FaultBudget, seed: u64) -> Schedule {

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_analysis::checks::checker::CheckResults;
-use faultline_analysis::impact::Recorder;
+use faultline_analysis::impact::{Recorder, describe_faults};
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_engine::kernel::waits::{Inspecting, Tee};
 use faultline_invariants::{Invariant, Outcome};
@@ -86,10 +86,12 @@ pub struct Ended {
 impl Ended {
     /// Runs the scenario to its end, continuing after violations.
     pub fn of(scenario: &Arc<Scenario>, seed: u64) -> Self {
-        let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
+        let schedule = Schedule::draw(scenario, seed);
+        let run = Run::new(scenario.clone(), seed, &schedule).beyond_violations();
         let start = run.start();
         let mut shown = Shown::default();
         let mut recorder = Recorder::new(scenario);
+        describe_faults(&mut recorder, &schedule);
         let mut observe = |seen: &Observed| shown.observe(seen, start);
         let finished =
             run.finish(&mut Tee(&mut Inspecting(&mut recorder), &mut observe), &mut |_| ControlFlow::Continue(()));

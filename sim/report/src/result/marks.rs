@@ -81,7 +81,8 @@ pub fn open_outages(marks: &Marks) -> OpenOutages {
     marks.1.open
 }
 
-/// Returns the write outage outside the failed site; `None` if no record was sent, or an earlier build stored the run.
+/// Returns the write outage outside the failed site, with any time for which a stranded leader was allowed.
+/// `None` if no record was sent, or an earlier build stored the run.
 pub fn outage_outside(marks: &Marks) -> Option<Span> {
     marks.1.outside
 }

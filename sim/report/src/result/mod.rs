@@ -294,7 +294,7 @@ impl RunResult {
     pub fn scorecard(&self) -> Scorecard {
         let mut card = self.verdict.figures.clone();
         card.more.marks.set_abandoned(marks::of_abandoned_cluster(self));
-        card.more.marks.set_outage_outside(self.harm.outside.map(|outside| outside.length));
+        card.more.marks.set_outage_outside(self.harm.outside.map(|outside| outside.with_stranded));
         card.metrics.causes = self.causes.iter().map(NamedCause::from).collect();
         card
     }

@@ -29,7 +29,8 @@ pub(super) fn name_gate(
         Some(outside) => stated::outage(outside.length, outside.is_open),
         None => stated::NOT_MEASURED.to_owned(),
     };
-    let gate = format!("--max-outage-outside {}", show_span(Span::from_ns(bound.bound.max)));
+    let allowance = if bound.allows_stranded_leader() { " --allow stranded-leader" } else { "" };
+    let gate = format!("--max-outage-outside {}{allowance}", show_span(Span::from_ns(bound.bound.max)));
     Some(StatedLimit { gate, measured, met: Some(check.met) })
 }
 

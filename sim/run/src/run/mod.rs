@@ -252,9 +252,7 @@ impl Run {
     #[must_use]
     pub fn fork_for(&self, case: &Case) -> Self {
         let faults_end = self.start() + case.schedule.end().max(case.scenario.phases.faults);
-        let mut fork = self.fork(case.seeds.faults, &case.schedule);
-        fork.clusters.keep_bounds_of(&case.scenario);
-        Self { scenario: case.scenario.clone(), faults_end, ..fork }
+        Self { scenario: case.scenario.clone(), faults_end, ..self.fork(case.seeds.faults, &case.schedule) }
     }
 
     /// Clones the run and reseeds its RNG streams from `seed`. State and schedule stay the same.

@@ -1,14 +1,17 @@
 //! The record of a run's harm: the partitions that were out of service, the clients that waited, and the records that
 //! were lost.
 //!
-//! The record is measured from observations alone. Nothing in this module may read a model's `Facts`, a diagnosis or a
+//! The record is measured from observations and the schedule alone. Nothing in this module may read a model's `Facts`, a diagnosis or a
 //! cause, because a cause explains a harm and never decides whether there was one.
 
+mod blocks;
 mod cut_off;
+mod faults;
 mod impaired;
 mod partitions;
 mod periods;
 mod stalls;
+mod stranded;
 
 use std::collections::BTreeSet;
 
@@ -17,7 +20,7 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
-pub(super) use self::cut_off::Separations;
+pub(super) use self::faults::FaultLog;
 pub(super) use self::impaired::is_left_impaired;
 pub(super) use self::partitions::PartitionLog;
 use self::stalls::ClusterNetwork;

@@ -30,6 +30,21 @@ impl Periods {
         Self::union(common)
     }
 
+    /// Returns the parts of one period that it does not hold, in order.
+    pub(super) fn gaps_within(&self, mut from: Instant, until: Instant) -> Vec<(Instant, Instant)> {
+        let mut gaps = Vec::new();
+        for (start, end) in self.iter().filter(|(start, _)| *start < until) {
+            if from < start {
+                gaps.push((from, start));
+            }
+            from = from.max(end);
+        }
+        if from < until {
+            gaps.push((from, until));
+        }
+        gaps
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = (Instant, Instant)> {
         self.0.iter().copied()
     }
@@ -59,5 +74,6 @@ fn overlapping_periods_count_once() {
     assert_eq!(set, periods(&[(0, 12), (20, 30)]));
     assert_eq!(set.time_within(at(10), at(25)), Span::from_secs(7));
     assert_eq!(set.intersection(&periods(&[(11, 20), (29, 50)])), periods(&[(11, 12), (29, 30)]));
+    assert_eq!(set.gaps_within(at(5), at(35)), [(at(12), at(20)), (at(30), at(35))]);
     assert_eq!([12, 20, 21].map(|end| set.lasts_until(at(end))), [true, false, true]);
 }

@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::topology::SiteId;
 use faultline_types::id::{ClusterId, HostId, ProcessId, Topic, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
-use super::Harm;
-use super::cut_off::{Separations, Servers};
+use super::cut_off::{self, Servers};
+use super::faults::FaultLog;
 use super::periods::Periods;
+use super::{Harm, stranded};
 use crate::impact::Impact;
 use crate::impact::consumption::outage_of;
 use crate::impact::open::MIN_LENGTH;
@@ -56,13 +58,16 @@ pub struct ClientStall {
 /// The write outage outside the failed site.
 ///
 /// It leaves out the time in which a producer was itself cut off, but only while another producer of the same topic was
-/// running and connected. Otherwise nothing shows that the cluster accepted writes.
+/// running and connected. Otherwise nothing shows that the cluster accepted writes. If the scenario's gate allows
+/// stranded leaders, the parts of a stall before and after such a time count as separate stalls.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OutsideOutage {
     /// The longest stall without that time, or the longest period without a running producer.
     pub length: Span,
     /// Whether such an outage had not ended when the run did.
     pub is_open: bool,
+    /// The length that it would have if no stranded leader were allowed.
+    pub with_stranded: Span,
 }
 
 /// The longest stalls of the clients in one site.
@@ -131,7 +136,7 @@ pub(super) struct ClusterNetwork {
     scenario: Arc<Scenario>,
     deployment: Arc<Deployment>,
     servers: Servers,
-    separations: Separations,
+    faults: FaultLog,
     /// End of the run.
     now: Instant,
 }
@@ -141,6 +146,8 @@ struct ClusterClients {
     scenario: Arc<Scenario>,
     deployment: Arc<Deployment>,
     cut_off: BTreeMap<HostId, Periods>,
+    /// The times at which a leader was stranded, if the user allows that.
+    stranded: Periods,
 }
 
 impl ClusterNetwork {
@@ -150,10 +157,10 @@ impl ClusterNetwork {
             voters: state.voters.iter().map(|voter| state.host(*voter)).collect(),
         };
         let (scenario, deployment) = (state.scenario.clone(), state.deployment.clone());
-        Self { scenario, deployment, servers, separations: state.separations.clone(), now }
+        Self { scenario, deployment, servers, faults: state.fault_log.clone(), now }
     }
 
-    fn into_clients(self, impact: &Impact) -> ClusterClients {
+    fn into_clients(self, impact: &Impact, allows_stranded: bool) -> ClusterClients {
         let writes = impact.write_stalls.iter().map(|stall| (stall.producer, stall.from));
         let transactions = impact.transactions.waits.iter().map(|wait| (wait.producer, wait.from));
         let reads = impact.read_stalls.iter().map(|stall| (stall.consumer, stall.from));
@@ -164,8 +171,13 @@ impl ClusterNetwork {
             }
         }
 
-        let cut_off = self.separations.cut_off(&self.servers, &stalls, self.now);
-        ClusterClients { scenario: self.scenario, deployment: self.deployment, cut_off }
+        let cut_off = cut_off::periods(&self.faults, &self.servers, &stalls, self.now);
+        let stranded = if allows_stranded {
+            stranded::periods(&self.faults, &self.scenario, &self.deployment, self.now)
+        } else {
+            Periods::default()
+        };
+        ClusterClients { scenario: self.scenario, deployment: self.deployment, cut_off, stranded }
     }
 }
 
@@ -220,7 +232,9 @@ pub(super) fn measure(
     impact: &Impact,
     open_at: Option<Instant>,
 ) -> (Vec<ClientStall>, OutsideOutage) {
-    let clusters = Vec::from_iter(networks.into_iter().map(|network| network.into_clients(impact)));
+    let mut bounds = networks.iter().flat_map(|network| FigureBound::all(&network.scenario));
+    let allows_stranded = bounds.any(|bound| bound.allows_stranded_leader());
+    let clusters = Vec::from_iter(networks.into_iter().map(|network| network.into_clients(impact, allows_stranded)));
     let cluster = |id: ClusterId| &clusters[usize::from(id.0)];
 
     // Each comes with whether it ended with an acknowledgement.
@@ -238,26 +252,34 @@ pub(super) fn measure(
     let mut outside = OutsideOutage {
         length: impact.longest_without_producer(),
         is_open: impact.no_producer.iter().any(|period| is_open(period.until, period.until - period.from)),
+        with_stranded: impact.longest_without_producer(),
     };
 
     let mut stalls = Vec::new();
     let mut without_writer = BTreeMap::new();
+    let never = Periods::default();
     for (mut stall, has_resumed) in writes {
         let clients = cluster(stall.cluster);
-        let mut counts_at_end = true;
-        stall.outside = stall.while_connected();
+        let (mut cut_off, mut alone) = (&never, &never);
         if stall.cut_off > Span::ZERO {
             let topic = stall.partition.map(|partition| partition.topic);
-            let cut_off = &clients.cut_off[&clients.host(stall.client)];
-            let alone =
+            cut_off = &clients.cut_off[&clients.host(stall.client)];
+            alone =
                 without_writer.entry((stall.cluster, topic)).or_insert_with(|| clients.without_writer(topic, impact));
-            stall.outside += cut_off.intersection(alone).time_within(stall.from, stall.until);
-            counts_at_end = !cut_off.lasts_until(stall.until) || alone.lasts_until(stall.until);
+        }
+        let unwitnessed = cut_off.intersection(alone);
+        let counted =
+            |from, until| (until - from) - cut_off.time_within(from, until) + unwitnessed.time_within(from, until);
+
+        for (from, until) in clients.stranded.gaps_within(stall.from, stall.until) {
+            let counts_at_end = until == stall.until && (!cut_off.lasts_until(until) || alone.lasts_until(until));
+            stall.outside = stall.outside.max(counted(from, until));
+            outside.is_open |= !has_resumed && counts_at_end && is_open(until, counted(from, until));
         }
         assert!(stall.outside <= stall.length, "no moment of a stall counts twice");
 
         outside.length = outside.length.max(stall.outside);
-        outside.is_open |= !has_resumed && counts_at_end && is_open(stall.until, stall.outside);
+        outside.with_stranded = outside.with_stranded.max(counted(stall.from, stall.until));
         stalls.push(stall);
     }
 

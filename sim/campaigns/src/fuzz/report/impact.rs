@@ -237,7 +237,7 @@ impl<'a> Impacts<'a> {
 
     /// Describes a run's outage outside the failed site, if it missed that gate.
     fn excessive_outage_outside(&self, result: &ScoredCase) -> Option<String> {
-        // A result does not say whether its schedule was exempt.
+        // A result's figure includes the times at which a leader was stranded.
         let limit = self.covered.max_outage_outside.filter(|_| !self.covered.allows_stranded_leader)?;
         let outage = outage_outside(&result.more.marks).filter(|outage| *outage > limit)?;
         // Rounding must not make the two look equal.
@@ -298,7 +298,7 @@ impl<'a> Impacts<'a> {
 
     /// Formats the sentences on the longest write outages of a green campaign.
     fn longest_stalls(&self) -> String {
-        // A schedule passes with a longer outage than the limit only if the limit was waived for it.
+        // A schedule passes with a longer outage than the limit only if a leader was stranded.
         let limit = self.covered.max_outage_outside.unwrap_or(Span::MAX);
         let passed = self.results.values().filter(|result| result.allowed.is_none());
         let (waived, others): (Vec<_>, Vec<_>) = passed.partition(|it| outage_outside(&it.more.marks) > Some(limit));
@@ -317,9 +317,9 @@ impl<'a> Impacts<'a> {
         if let Some(longest) = waived.iter().filter_map(|result| outage_outside(&result.more.marks)).max() {
             let _ = write!(
                 text,
-                " Exempt by --allow stranded-leader: {} that cut a leader off from its followers, with stalls of up to {}.",
-                many(waived.len() as u64, self.one),
-                about(longest)
+                " Allowed by --allow stranded-leader: stalls of up to {} in {} that cut a leader off from its followers.",
+                about(longest),
+                many(waived.len() as u64, self.one)
             );
         }
         text

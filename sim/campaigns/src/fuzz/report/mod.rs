@@ -146,7 +146,7 @@ pub struct Covered {
     schedules: Option<String>,
     /// The limit of `--max-outage-outside`, which is part of the scenario.
     max_outage_outside: Option<Span>,
-    /// Whether some schedules are exempt from that limit.
+    /// Whether that limit leaves out the times at which a leader is stranded.
     allows_stranded_leader: bool,
 }
 

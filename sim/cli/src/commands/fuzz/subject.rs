@@ -11,6 +11,7 @@ use faultline_campaigns::fuzz::store::read_spec;
 use faultline_report::result::gates::Gates;
 use faultline_scenario::budget::FaultBudget;
 use faultline_scenario::census::Census;
+use faultline_scenario::expect::impact::allow_stranded_leader;
 use faultline_scenario::swarm::{Configuration, Profile};
 use faultline_scenario::{Scenario, library};
 
@@ -72,6 +73,9 @@ impl Subject {
             options.accepted =
                 Some(invocation.policy.accepted()).filter(|it| !it.is_none()).unwrap_or(options.accepted);
             options.allows_stranded_leader |= invocation.policy.allows_stranded_leader();
+            if options.allows_stranded_leader {
+                allow_stranded_leader(&mut scenario.expect);
+            }
         }
         // Generated mirrors have no limit on their lag.
         let bounds_lag = invocation.max_mirror_lag.is_some();
