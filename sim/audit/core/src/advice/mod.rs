@@ -8,11 +8,13 @@
 //! `remainder` does all that for a limit that is missed next to a violation by a known bug.
 
 mod action;
+mod apply;
 pub(crate) mod candidates;
 mod class;
 mod cluster;
 mod experiments;
 mod figure;
+mod fix;
 mod goal;
 mod remainder;
 mod search;
@@ -24,7 +26,6 @@ mod throughput;
 mod tolerance;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use faultline_analysis::impact::{Cause, CauseId};
 use faultline_analysis::timeline::many;
@@ -37,17 +38,16 @@ use faultline_report::result::answer::{MAX_PASSING_OUTAGE, Status};
 use faultline_report::result::causes::as_advice;
 use faultline_report::result::class::{self as stored_class, Classification};
 use faultline_report::result::{RunResult, set_first_fix};
-use faultline_report::text::command::quoted;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
-use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
 pub use self::cluster::{Server, with_server};
-use self::figure::{Figure, Shift};
+use self::figure::Figure;
+use self::fix::Fix;
 use self::search::search;
+use self::setting::instruction;
 pub use self::setting::mirror_properties;
-use self::setting::{Change, Setting};
 
 /// The result of the search for fixes. The default is that of a report without reruns.
 #[derive(Debug, Default)]
@@ -64,26 +64,6 @@ pub struct Fixes {
     no_setting: Option<String>,
     /// Number of further reruns that the class took.
     class_reruns: u32,
-}
-
-/// A change that helped in a rerun.
-#[derive(Debug)]
-struct Fix {
-    causes: Vec<(ClusterId, CauseId)>,
-    change: Change,
-    /// The scenario before the change.
-    scenario: Arc<Scenario>,
-    /// The rerun with the change.
-    changed: Plan,
-    /// Number of other seeds with which it helped too.
-    other_seeds: u64,
-    /// The figures that fell, starting with the one that the fix is for.
-    gains: Vec<Shift>,
-    costs: Vec<Shift>,
-    /// The limits with which the command fails after the change.
-    unmet: Vec<String>,
-    /// Whether it makes the command pass with this seed, but not with every other one.
-    is_marginal: bool,
 }
 
 impl Fixes {
@@ -237,78 +217,6 @@ impl Fixes {
     }
 }
 
-impl Fix {
-    /// Returns whether the command passed with every seed that was tried, and that was more than one.
-    fn always_passes(&self) -> bool {
-        self.unmet.is_empty() && !self.is_marginal && self.other_seeds > 0
-    }
-
-    /// Returns the `--set` arguments, if they make the whole change.
-    fn arguments(&self) -> Option<Vec<String>> {
-        let Change { settings, layout, throttle, sequence, action } = &self.change;
-        if !layout.is_empty() || sequence.is_some() || action.is_some() || throttle.is_some() {
-            return None;
-        }
-        Some(settings.iter().map(Setting::argument).collect())
-    }
-
-    fn text(&self) -> String {
-        let Change { settings, layout, throttle, sequence, action } = &self.change;
-        let flag = |setting: &Setting| format!("--set {}={}", quoted([&setting.key]), quoted([&setting.value]));
-        let mut flags = Vec::from_iter(settings.iter().map(flag));
-        if let Some(action) = action {
-            flags.push(format!("--fault {}", quoted([&action.phrase])));
-        }
-
-        if layout.is_empty() && sequence.is_none() && throttle.is_none() {
-            self.paragraph(&format!("Rerun with `{}`", flags.join(" ")), &self.gains)
-        } else {
-            self.paragraph("Rerun", &self.gains)
-        }
-    }
-
-    /// Returns the text for the first block, without the flags and the further gains.
-    fn brief(&self) -> String {
-        self.paragraph("Rerun", &self.gains[..1])
-    }
-
-    fn paragraph(&self, rerun: &str, gains: &[Shift]) -> String {
-        let gains: Vec<String> = gains.iter().map(Shift::text).collect();
-        let mut text = format!("{} {rerun}: {}.", instruction(&self.change, &self.scenario), gains.join(", "));
-        if !self.unmet.is_empty() {
-            text += &format!(" It still misses {}.", self.unmet.join(" and "));
-        } else if self.is_marginal {
-            text += " That passes with this seed, but not with every other.";
-        }
-
-        let costs: Vec<String> = self.costs.iter().map(Shift::text).chain(self.risks()).collect();
-        if !costs.is_empty() {
-            text += &format!(" Price: {}.", costs.join(", "));
-        }
-        text
-    }
-
-    fn risks(&self) -> BTreeSet<String> {
-        self.change.risks(&self.scenario)
-    }
-
-    fn json(&self) -> Value {
-        let postponed = self.change.sequence.iter().flat_map(|sequence| &sequence.postponed);
-        json!({
-            "type": "fix",
-            "still_missed": self.unmet,
-            "postponed": Vec::from_iter(postponed.map(|(id, at)| json!({"fault": id, "at_ns": at}))),
-            "set": self.arguments().unwrap_or_default(),
-            "other_seeds": self.other_seeds,
-            "causes": self.causes.iter().map(|(_, id)| id).collect::<BTreeSet<_>>(),
-            "gains": self.gains,
-            "costs": self.costs,
-            "risks": self.risks(),
-            "text": self.text(),
-        })
-    }
-}
-
 /// Adds the known bugs and the fixes to a result. `budget` is for the fixes.
 pub fn complete(plan: &Plan, finished: &Finished, result: &mut RunResult, budget: Budget) -> Fixes {
     bugs::attribute(plan, finished, result);
@@ -329,17 +237,4 @@ pub fn suggest(scenario: &Scenario, result: &mut RunResult) {
             cause.fix = own.map(|candidate| as_advice(&instruction(&candidate.change, scenario)));
         }
     }
-}
-
-/// Describes a change in imperative sentences.
-fn instruction(change: &Change, scenario: &Scenario) -> String {
-    let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
-    sentences.extend(change.action.iter().map(|action| action.text.clone()));
-    sentences.extend(change.throttle.map(sizes::throttle_instruction));
-    sentences.extend(change.layout.iter().map(|change| change.text(scenario) + "."));
-    if !change.settings.is_empty() {
-        let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();
-        sentences.push(format!("Set {}.", phrases.join(" and ")));
-    }
-    sentences.join(" ")
 }

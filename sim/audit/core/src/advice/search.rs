@@ -11,8 +11,6 @@ use faultline_report::rerun::budget::{Budget, Untested};
 use faultline_report::rerun::bugs::plan_without;
 use faultline_report::result::{RunResult, class};
 use faultline_run::run::Finished;
-use faultline_scenario::schedule::Schedule;
-use faultline_scenario::yaml::phrase;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::defect::Defect;
 
@@ -21,7 +19,7 @@ use super::experiments::{self, Classified};
 use super::figure::Figure;
 use super::goal::Goal;
 use super::setting::Change;
-use super::{Fix, Fixes, action, cluster, sequence, sizes};
+use super::{Fix, Fixes, action, apply, sequence};
 
 /// Maximum number of changes in one fix.
 const MAX_COMBINED: usize = 4;
@@ -339,45 +337,11 @@ impl Search<'_> {
         let edits = change.edits(&self.plan.scenario);
         if !self.reruns.contains_key(&edits) {
             // The candidates do not know every constraint between settings and versions.
-            let Some(changed) = self.changed(&change) else { return Ok(None) };
+            let Some(changed) = apply::changed(self.plan, &change) else { return Ok(None) };
             let rerun = changed.and_then(|plan| self.rerun(plan));
             self.reruns.insert(edits.clone(), rerun.map(Rc::new));
         }
         Ok(Some(Trial { parts, rerun: self.reruns[&edits].clone()? }))
-    }
-
-    /// Returns the plan with a change; `None` if the result is invalid.
-    fn changed(&self, change: &Change) -> Option<Result<Plan, Untested>> {
-        let pairs: Vec<_> = change.settings.iter().map(|setting| (&setting.key, &setting.value)).collect();
-        let configured = self.plan.scenario.with_settings(&pairs).ok();
-
-        // A generated fault may take its length from a timeout. A change must not get credit for a milder fault.
-        let gives_schedule =
-            |scenario: &Scenario| Schedule::draw(scenario, self.plan.seeds.faults) == self.plan.schedule;
-        if gives_schedule(&self.plan.scenario) && configured.as_ref().is_some_and(|changed| !gives_schedule(changed)) {
-            return Some(Err(Untested::OtherFaults));
-        }
-
-        let mut scenario = match configured {
-            configured if change.layout.is_empty() => configured?,
-            Some(configured) => cluster::with_layout(&configured, &change.layout)?,
-            // Before Kafka 3.7, a higher min ISR is valid only once the replicas exist.
-            None => cluster::with_layout(&self.plan.scenario, &change.layout)?.with_settings(&pairs).ok()?,
-        };
-
-        let mut schedule = change.sequence.as_ref().map_or(&self.plan.schedule, |sequence| &sequence.schedule).clone();
-        if let Some(action) = &change.action {
-            phrase::add(&mut scenario, std::slice::from_ref(&action.phrase)).ok()?;
-            schedule = Schedule::draw(&scenario, self.plan.seeds.faults);
-        }
-        if let Some(rate) = change.throttle {
-            scenario.faults.iter_mut().for_each(|planned| sizes::raise_throttle(&mut planned.fault, rate));
-            schedule.faults.iter_mut().for_each(|timed| sizes::raise_throttle(&mut timed.fault, rate));
-        }
-        if !change.layout.is_empty() {
-            cluster::follow_sites(&mut schedule, &self.plan.scenario, &scenario);
-        }
-        Some(Ok(Plan { scenario: Arc::new(scenario), seeds: self.plan.seeds, schedule }))
     }
 
     /// Runs a fix with the same faults and other seeds, which place the roles and time the messages differently.

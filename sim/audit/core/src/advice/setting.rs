@@ -277,3 +277,16 @@ fn spelled(clients: impl Iterator<Item = ClientProfile>, name: &str, value: &str
 pub(super) fn merged(settings: impl IntoIterator<Item = Setting>) -> Change {
     Change::default().and(Change { settings: settings.into_iter().collect(), ..Change::default() })
 }
+
+/// Describes a change in imperative sentences.
+pub(super) fn instruction(change: &Change, scenario: &Scenario) -> String {
+    let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
+    sentences.extend(change.action.iter().map(|action| action.text.clone()));
+    sentences.extend(change.throttle.map(sizes::throttle_instruction));
+    sentences.extend(change.layout.iter().map(|change| change.text(scenario) + "."));
+    if !change.settings.is_empty() {
+        let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();
+        sentences.push(format!("Set {}.", phrases.join(" and ")));
+    }
+    sentences.join(" ")
+}
