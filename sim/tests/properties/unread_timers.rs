@@ -231,6 +231,30 @@ fn verdict(case: &Case, name: &str, files: &[(String, String)], flags: &[&str]) 
     Ok(check["verdict"].as_str().unwrap_or_default().to_owned())
 }
 
+/// Kubernetes before 1.34 rolls such a set as if it had no `minReadySeconds`, and no file shows the version.
+#[test]
+fn the_min_ready_of_a_parallel_set_never_improves_a_verdict() {
+    for_each_seed("parallel-wait", property_seeds(4, 100), |case| {
+        let random = &mut case.random;
+        let format = *random.pick(&[Format::Manifest, Format::Values]);
+        // Bitnami's chart defaults to `Parallel`.
+        let default = if matches!(format, Format::Values) { "" } else { "podManagementPolicy: Parallel" };
+        let mut without = vec![""; format.fields().len()];
+        without[1] = *random.pick(&[default, "podManagementPolicy: Parallel", "podManagementPolicy: $POLICY"]);
+        without[OF_SET.len()] = *random.pick(OF_CONTAINER[0].readable);
+        let mut with = without.clone();
+        with[0] = *random.pick(&["minReadySeconds: 25", "minReadySeconds: 40"]);
+
+        let flags = ["--fault=rolling-restart", *random.pick(&["--broker-start-up=3s", "--broker-start-up=12s"])];
+        write(&case.directory, "topics.txt", listing(random));
+        if verdict(case, "with", &format.files(&with), &flags)? == "SAFE" {
+            let ignored = verdict(case, "without", &format.files(&without), &flags)?;
+            ensure!(ignored == "SAFE", "{format:?} is SAFE with {with:?}, but {ignored} if the wait is ignored");
+        }
+        Ok(())
+    });
+}
+
 #[test]
 fn an_unreadable_field_never_improves_a_verdict() {
     let mut verdicts: BTreeMap<String, u32> = BTreeMap::new();

@@ -95,6 +95,29 @@ fn several_pods_stop_together_only_with_their_feature_gate() {
 }
 
 #[test]
+fn the_wait_of_a_parallel_set_depends_on_the_version_of_kubernetes() {
+    let files = [stateful_set("minReadySeconds: 30\n  podManagementPolicy: Parallel", PORT), listing()];
+    let confirmed = "--set supervisor.brokers.min_ready=30s";
+    let parts =
+        ["kafka.yaml:7: `minReadySeconds`", "If Kubernetes is 1.34 or later: SAFE", "kubectl version", confirmed];
+    assert_verdict(&run(&files, &[ROLL]), "CANNOT JUDGE", &parts);
+    assert_verdict(&run(&files, &[ROLL, &confirmed.replace(' ', "=")]), "SAFE", &["Kubernetes is 1.34 or later"]);
+
+    let ignored = run(&files, &[ROLL, "--set=supervisor.brokers.min_ready=0s"]);
+    assert_contains(&ignored, &["Set spec.minReadySeconds=", "only Kubernetes 1.34 or later waits for that"]);
+}
+
+#[test]
+fn a_roll_that_leaves_no_broker_reports_reads_and_internal_topics() {
+    let together = [stateful_set("", PORT), listing()];
+    let text = run(&together, &[ROLL, "--set=supervisor.brokers.max_unavailable=3"]);
+    assert_verdict(&text, "UNSAFE", &["__consumer_offsets go offline too", "All reads and writes"]);
+
+    let hasty = run(&[stateful_set("", ""), listing()], &[ROLL]);
+    assert_verdict(&hasty, "UNSAFE", &["and reads for at least"]);
+}
+
+#[test]
 fn a_hook_that_may_use_up_the_grace_period_is_not_safe() {
     let stop = |hook: &str| {
         let lifecycle = format!("lifecycle: {{preStop: {{exec: {{command: [{hook}]}}}}}}");

@@ -128,8 +128,16 @@ impl<'a> Section<'a> {
         timers.grace = self.period(timers, "grace", GRACE, timers.grace).max(Span::from_secs(2));
     }
 
+    /// Reads `minReadySeconds`. The update strategy and the pod management policy must have been read.
     pub(super) fn read_min_ready(&self, timers: &mut Timers) {
-        timers.min_ready = self.period(timers, "min_ready", "minReadySeconds", timers.min_ready);
+        const FIELD: &str = "minReadySeconds";
+        timers.min_ready = self.period(timers, "min_ready", FIELD, timers.min_ready);
+
+        // Until kubernetes/kubernetes#130909, only `OrderedReady` made `updateStatefulSet` wait for an available pod.
+        if timers.platform == Platform::StatefulSet && timers.is_parallel && timers.min_ready > Span::ZERO {
+            let why = "Kubernetes before 1.34 ignores it in a `Parallel` roll, and the files do not show the version";
+            mark_unread(timers, "min_ready", self.place(FIELD), FIELD, why);
+        }
     }
 
     pub(super) fn read_pod_management(&self, timers: &mut Timers, default: &str) {

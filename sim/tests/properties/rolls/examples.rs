@@ -127,6 +127,18 @@ fn a_roll_that_kills_its_brokers_is_unsafe_however_quickly_simulated_ones_stop()
 }
 
 #[test]
+fn a_killed_broker_is_back_only_after_its_old_session() {
+    // The session of 18 s outlasts the shortest start. A back-off of 10 s and the longest start of 20 s follow.
+    let killing = Cluster::live("platform: kubernetes, grace: 0s", 0);
+    killing.assert(ROLL, "UNSAFE", &["in sync 48 s after its start"]);
+    assert_contains(&killing.check("restart broker1"), &["old session delays its start"]);
+
+    let cluster = Cluster::live("platform: kubernetes", 0);
+    cluster.assert("kill broker1 at 1s for 1s; stop broker2 at 25s for 5s", "UNSAFE", &["brokers 1 and 2"]);
+    cluster.assert("kill broker1 at 1s for 1s; stop broker2 at 70s for 5s", "SAFE", &[]);
+}
+
+#[test]
 fn the_throttle_of_a_leader_limits_its_followers() {
     let mut cluster = Cluster { throttles: vec![(2, MB), (3, MB)], ..Cluster::live("platform: kubernetes", 20 * MB) };
     cluster.topic_options = "leader.replication.throttled.replicas: '*'";

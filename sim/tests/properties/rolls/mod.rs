@@ -34,7 +34,7 @@ const VERDICTS: [&str; 3] = ["UNSAFE", "CANNOT JUDGE", "SAFE"];
 fn parse(yaml: &str, fault: &str) -> Result<(Scenario, Census), String> {
     let no_base = |name: &str| Err(format!("{name} is not available"));
     let (mut scenario, mut censuses) = census::parse("roll.yaml", yaml, &no_base).map_err(|all| format!("{all:?}"))?;
-    phrase::add(&mut scenario, &[fault.to_owned()]).map_err(|(_, why)| why)?;
+    phrase::add(&mut scenario, &Vec::from_iter(fault.split("; ").map(str::to_owned))).map_err(|(_, why)| why)?;
     Ok((scenario, censuses.remove(0)))
 }
 

@@ -7,6 +7,7 @@ use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::operation::{Operation, Roll};
 use faultline_scenario::supervisor::{Check, Platform, Probe, Timers, allowance, setting_key, timers};
+use faultline_scenario::units::show_span;
 use faultline_scenario::{Scenario, extras};
 use faultline_types::id::{BrokerId, Sid};
 use faultline_types::time::Span;
@@ -33,6 +34,8 @@ enum Timer {
     Startup,
     Readiness,
     MinReady,
+    /// A known `min_ready` of a `Parallel` StatefulSet, for which only some versions of Kubernetes wait.
+    ParallelWait,
     Platform,
     PodManagement,
     MaxUnavailable,
@@ -72,7 +75,7 @@ impl Uses {
         let all = nodes(kafka);
         let mut uses = Self::default();
         for planned in scenario.faults.iter().filter(|planned| planned.cluster == scenario.cluster_id) {
-            let target = planned.fault.process().filter(|_| planned.choice.is_none());
+            let target = if planned.choice.is_none() { planned.fault.process() } else { None };
             let kind = target.and_then(|it| deployment.process(it.fixed(&deployment)?)).map(|process| &process.kind);
             // Only a run decides the target of a role.
             let (targets, is_zookeeper) = match kind {
@@ -123,7 +126,9 @@ impl Uses {
             Timer::Readiness | Timer::MinReady => {
                 is_rolled && matches!(own.platform, Platform::StatefulSet | Platform::Strimzi)
             }
-            Timer::PodManagement | Timer::MaxUnavailable => is_rolled && own.platform == Platform::StatefulSet,
+            Timer::ParallelWait | Timer::PodManagement | Timer::MaxUnavailable => {
+                is_rolled && own.platform == Platform::StatefulSet
+            }
             Timer::Requires => self.ends_voter,
         }
     }
@@ -135,11 +140,13 @@ fn nodes(kafka: &Kafka) -> Vec<BrokerId> {
 }
 
 impl Timer {
-    fn of_key(key: &str) -> Option<Self> {
+    fn of_key(key: &str, own: &Timers) -> Option<Self> {
         Some(match key.split_once('.').map_or(key, |(outer, _)| outer) {
             "liveness_probe" => Self::Liveness,
             "startup_probe" => Self::Startup,
             "readiness_probe" => Self::Readiness,
+            // An import leaves a value that it cannot read at zero.
+            "min_ready" if own.is_parallel && own.min_ready > Span::ZERO => Self::ParallelWait,
             "min_ready" => Self::MinReady,
             "platform" => Self::Platform,
             "pod_management" => Self::PodManagement,
@@ -167,7 +174,10 @@ impl UnreadTimer {
         for node in nodes(kafka) {
             let Some(own) = timers(kafka, node) else { continue };
             for (key, reason) in &own.unread {
-                let Some(timer) = Timer::of_key(key).filter(|timer| uses.includes(*timer, node, own)) else { continue };
+                let Some(timer) = Timer::of_key(key, own) else { continue };
+                if !uses.includes(timer, node, own) {
+                    continue;
+                }
                 if let Some(known) = all.iter_mut().find(|known| known.timer == timer && known.reason == *reason) {
                     known.keys.insert(key.clone());
                     known.nodes.insert(node);
@@ -195,6 +205,7 @@ impl UnreadTimer {
                 "the readiness probe passes as early as it can",
             ),
             Timer::MinReady => ("the roll pauses until the ISRs are full", "the roll does not pause"),
+            Timer::ParallelWait => ("Kubernetes is 1.34 or later", "Kubernetes is older than 1.34"),
             Timer::Platform => ("a person rolls the pods and waits for the ISRs", "the StatefulSet rolls all pods"),
             Timer::PodManagement => ("the pods are managed in order", "the pods are managed in parallel"),
             Timer::MaxUnavailable => ("one pod stops at a time", "several pods stop together"),
@@ -205,11 +216,16 @@ impl UnreadTimer {
         if extreme == Extreme::Best { best } else { worst }
     }
 
+    /// Returns whether only the version of Kubernetes is unknown. Its [`Self::flags`] then state the best extreme.
+    pub fn depends_on_version(&self) -> bool {
+        self.timer == Timer::ParallelWait
+    }
+
     /// Returns the flags that state it, with the form of their values.
     pub fn flags(&self, kafka: &Kafka) -> Vec<String> {
         let mut flags = Vec::new();
         for key in &self.keys {
-            let value = match (self.timer, key.split_once('.')) {
+            let form = match (self.timer, key.split_once('.')) {
                 (_, Some((_, "failure_threshold"))) | (Timer::MaxUnavailable, _) => "N",
                 (Timer::Liveness | Timer::Startup | Timer::Readiness, None | Some((_, "check"))) => {
                     "process|listener|running"
@@ -228,6 +244,10 @@ impl UnreadTimer {
                 let is_of_role = self.timer != Timer::Requires && nodes(kafka).iter().all(shares_it);
                 let name =
                     if is_of_role { setting_key(kafka, node, key) } else { format!("supervisor.nodes.{node}.{key}") };
+                let value = match timers(kafka, node) {
+                    Some(own) if self.timer == Timer::ParallelWait => show_span(own.min_ready),
+                    _ => form.to_owned(),
+                };
                 let flag = format!("--set {name}={value}");
                 if !flags.contains(&flag) {
                     flags.push(flag);
@@ -259,7 +279,7 @@ impl UnreadTimer {
             Timer::Grace => own.grace = own.grace.max(own.pre_stop.unwrap_or(Span::ZERO) + AMPLE_GRACE),
             Timer::PreStop => own.pre_stop = None,
             Timer::Requires => own.requires.clear(),
-            Timer::Readiness | Timer::MinReady | Timer::Platform => {}
+            Timer::Readiness | Timer::MinReady | Timer::ParallelWait | Timer::Platform => {}
         }
     }
 
@@ -272,7 +292,7 @@ impl UnreadTimer {
                 // The kubelet probes a new container at once, so such a probe delays nothing.
                 own.readiness.take_if(|probe| probe.check == Check::Process && probe.initial_delay == Span::ZERO);
             }
-            Timer::MinReady => own.min_ready = Span::ZERO,
+            Timer::MinReady | Timer::ParallelWait => own.min_ready = Span::ZERO,
             Timer::Platform => own.platform = Platform::StatefulSet,
             Timer::PodManagement => own.is_parallel = true,
             // The import has stored the most that the line allows.
@@ -301,7 +321,11 @@ impl UnreadTimer {
     /// liveness probe, or it may end a slow start itself.
     fn make_worst_start_up(&self, own: &mut Timers) {
         own.startup = own.startup.map(|probe| self.hastened(probe, Check::Running));
-        let Some(startup) = own.startup.take_if(|_| self.keys.contains("startup_probe")) else { return };
+        if !self.keys.contains("startup_probe") {
+            return;
+        }
+
+        let Some(startup) = own.startup.take() else { return };
         let is_stricter = |liveness: Probe| {
             !matches!(liveness.check, Check::Listener | Check::Running) || allowance(startup) < allowance(liveness)
         };

@@ -29,5 +29,5 @@ pub(super) fn without_controllers(scenario: &Scenario, census: &Census) -> Optio
             roll.nodes = plan.restarts().map(|restart| restart.node).filter(|id| kafka.broker(*id).is_some()).collect();
         }
     }
-    (narrowed.faults != scenario.faults).then_some(narrowed)
+    if narrowed.faults == scenario.faults { None } else { Some(narrowed) }
 }

@@ -14,6 +14,7 @@ mod migration;
 mod outages;
 mod overlap;
 mod roll;
+mod session;
 pub(crate) mod sizes;
 mod stops;
 mod timing;

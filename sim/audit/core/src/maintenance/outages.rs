@@ -9,7 +9,7 @@ use faultline_scenario::operation::Operation;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::{Scenario, placement};
 use faultline_types::id::Topic;
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::stops;
 use crate::subject::{OFFSETS, Subject, TRANSACTIONS};
@@ -37,6 +37,41 @@ pub(super) struct Outages<'a> {
 impl Outages<'_> {
     /// Describes the worst outage of the topics with such replicas.
     pub(super) fn worst(&self, replicas: Replicas) -> Option<String> {
+        let harmful = self.harmful();
+        for (condition, state) in [
+            (Condition::Offline, "offline"),
+            (Condition::BelowMinIsr, "below min ISR"),
+            (Condition::NoLeader, "without a running leader"),
+        ] {
+            let outages = harmful.iter().copied().filter(|outage| outage.condition == condition);
+            let (own, others): (Vec<_>, Vec<_>) =
+                outages.partition(|outage| self.replicas(outage.partition.topic) == replicas);
+            let extent = Extent::of(own.iter().copied());
+            if extent.partitions == 0 {
+                continue;
+            }
+
+            let partitions = many(extent.partitions, "partition");
+            let mut text = format!("the restarts left {partitions} {state} for up to {}", about(extent.longest));
+            // The number of those that the run has hit says nothing about the real ones.
+            if replicas == Replicas::Real && !others.is_empty() {
+                text += ", not counting those of Kafka's own topics";
+            }
+            return Some(text);
+        }
+        None
+    }
+
+    /// Returns the longest time for which the restarts left a partition with real replicas without a leader.
+    pub(super) fn longest_without_leader(&self) -> Span {
+        let mut outages = self.harmful();
+        outages
+            .retain(|it| it.condition != Condition::BelowMinIsr && self.replicas(it.partition.topic) == Replicas::Real);
+        outages.iter().map(|outage| outage.duration()).max().unwrap_or_default()
+    }
+
+    /// Returns the outages that count against the steps.
+    fn harmful(&self) -> Vec<&PartitionOutage> {
         let faults = &self.simulated.faults;
         let is_roll =
             |it: &Planned| it.fault.operation().is_some_and(|it| stops::roll_of(it, self.simulated).is_some());
@@ -59,22 +94,9 @@ impl Outages<'_> {
                     outage.duration() >= STALL || !constraints.contains_key(&outage.partition.topic)
                 }
             };
-            is_ours && is_harm && self.replicas(outage.partition.topic) == replicas
+            is_ours && is_harm
         };
-        let outages = Vec::from_iter(self.harm.outages.iter().filter(counts));
-
-        for (condition, state) in [
-            (Condition::Offline, "offline"),
-            (Condition::BelowMinIsr, "below min ISR"),
-            (Condition::NoLeader, "without a running leader"),
-        ] {
-            let extent = Extent::of(outages.iter().copied().filter(|outage| outage.condition == condition));
-            if extent.partitions > 0 {
-                let partitions = many(extent.partitions, "partition");
-                return Some(format!("the restarts left {partitions} {state} for up to {}", about(extent.longest)));
-            }
-        }
-        None
+        self.harm.outages.iter().filter(counts).collect()
     }
 
     /// Compares a topic with the real one. The simulated brokers place Kafka's own topics themselves.

@@ -9,11 +9,12 @@ use faultline_scenario::fault::{Fault, HostSelector, ProcessSelector};
 use faultline_scenario::operation::{Condition, DEFAULT_GRACE, Operation, Roll};
 use faultline_scenario::roll::{Before, Plan, Stage, Stop, dependents};
 use faultline_scenario::schedule::Planned;
+use faultline_scenario::start::logs::{ActiveSegments, Estimate, active_segments};
 use faultline_scenario::supervisor::timers;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::time::Span;
 
-use super::{Down, overlap};
+use super::{Down, overlap, session, sizes};
 use crate::layout::Layout;
 use crate::subject::Subject;
 
@@ -100,13 +101,34 @@ pub(super) fn node(deployment: &Deployment, id: BrokerId) -> Option<ProcessId> {
     deployment.broker(id).or_else(|| deployment.controllers().find(|(own, _)| *own == id).map(|(_, process)| process))
 }
 
-/// Returns the time for which a fault keeps its servers from serving, including their start-up.
-pub(super) fn downtime(planned: &Planned, scenario: &Scenario) -> Span {
-    let stopped = match planned.fault {
+/// Returns the time from the exit of a fault's servers until their start.
+fn stopped_for(planned: &Planned) -> Span {
+    match planned.fault {
         Fault::Restart { delay, .. } => delay,
         _ => planned.duration,
-    };
-    Span::from_ns(stopped.as_ns().saturating_add(scenario.broker_restart_time().1.as_ns()))
+    }
+}
+
+/// Returns the time for which a fault keeps its servers from serving, including an ordinary start-up.
+pub(super) fn downtime(planned: &Planned, scenario: &Scenario) -> Span {
+    Span::from_ns(stopped_for(planned).as_ns().saturating_add(scenario.broker_restart_time().1.as_ns()))
+}
+
+/// Returns the time that the old sessions of the brokers which a fault takes `down` add to their start-up.
+pub(super) fn session_delay(planned: &Planned, down: &Down, scenario: &Scenario) -> Span {
+    if !down.is_abrupt {
+        return Span::ZERO;
+    }
+    down.nodes.iter().map(|id| session::delay(scenario, *id, stopped_for(planned))).max().unwrap_or_default()
+}
+
+/// Returns the whole time that a kill adds to the start-up of those brokers.
+fn kill_delay(planned: &Planned, down: &Down, scenario: &Scenario, segments: &ActiveSegments) -> Span {
+    if !down.is_abrupt {
+        return Span::ZERO;
+    }
+    let recoveries = down.nodes.iter().filter_map(|id| sizes::recovery(scenario, segments, *id));
+    session_delay(planned, down, scenario) + recoveries.map(|recovery| recovery.duration_ns).max().unwrap_or_default()
 }
 
 /// Returns the time after which the ISRs have dropped some servers, and observers have replaced them.
@@ -139,7 +161,7 @@ pub(super) fn visit(
     check: &mut dyn FnMut(&Subject, Down),
 ) -> Result<(), String> {
     let deployment = scenario.deployment();
-    let groups = down_together(scenario, &deployment, controller);
+    let groups = down_together(scenario, &deployment, controller, today);
     for down in &groups {
         check(today, down.clone());
     }
@@ -228,10 +250,22 @@ fn down_in(stage: &Stage, nodes: BTreeSet<BrokerId>) -> Down {
 }
 
 /// Returns the distinct groups of servers that are down at the start of each fault.
-fn down_together(scenario: &Scenario, deployment: &Deployment, controller: Option<BrokerId>) -> Vec<Down> {
+fn down_together(
+    scenario: &Scenario,
+    deployment: &Deployment,
+    controller: Option<BrokerId>,
+    today: &Subject,
+) -> Vec<Down> {
     let taken = |planned| Some((planned, taken_down(planned, scenario, deployment, controller)?));
     let mut faults = Vec::from_iter(scenario.faults.iter().filter_map(taken));
     faults.sort_by_key(|(planned, _)| planned.at);
+
+    // Summing up the logs reads every partition, and matters only if a further fault can follow a kill.
+    let segments = if faults.len() > 1 && faults.iter().any(|(_, own)| own.is_abrupt) {
+        active_segments(scenario, &today.census, Estimate::Even)
+    } else {
+        ActiveSegments::new()
+    };
 
     let mut groups: Vec<Down> = Vec::new();
     for (begins, _) in &faults {
@@ -242,7 +276,8 @@ fn down_together(scenario: &Scenario, deployment: &Deployment, controller: Optio
             if planned.at > begins.at {
                 break;
             }
-            if begins.at - planned.at > downtime(planned, scenario) {
+            let overdue = (begins.at - planned.at).saturating_sub(downtime(planned, scenario));
+            if overdue > kill_delay(planned, own, scenario, &segments) {
                 if leaves_dependents(planned, own) {
                     left_down.extend(&own.nodes);
                 } else if own.servers.is_empty() {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use faultline_analysis::impact::STALL;
 use faultline_analysis::timeline::many;
 use faultline_report::result::answer::Status;
 use faultline_report::result::failure::stall_cause;
@@ -61,11 +62,17 @@ pub struct Timing {
     pub stalled_runs: usize,
     /// The cause of the longest.
     pub stall_cause: Option<String>,
-    /// The longest delay of a read; zero if none reached 1 s.
+    /// The longest delay of a read, or outage of a partition's leader; zero if none reached 1 s.
     pub read_stall_ns: Span,
+    /// Whether that is the outage of a leader, which the readers' own recovery prolongs.
+    #[serde(skip)]
+    pub is_read_stall_longer: bool,
     /// Time from the return of the last server until the ISRs are as full as they can be, under a light load. It is
     /// `None` if a server does not return, or if only steps restart servers.
     pub rejoin_ns: Option<Span>,
+    /// The part of that time in which the old session of a killed broker keeps it from registering.
+    #[serde(skip)]
+    pub session_delay: Span,
     /// The longest log recovery, which adds to that time; `None` after a clean stop, or without sizes.
     pub log_recovery: Option<LogRecovery>,
     /// The highest measured rate at which the logs of a stopped broker grow, in bytes per second.
@@ -127,9 +134,11 @@ impl Timing {
         // The other gates count records, of which a sample has other numbers than the cluster.
         let mut limits = Gates { max_read_outage: gates.max_read_outage, ..Gates::default() };
         // A maintenance cuts no client off, so both limits apply to the same stalls. A sample has no expectations.
-        let outside = FigureBound::all(scenario).into_iter().find(FigureBound::is_outside_gate);
-        let outside = outside.filter(|_| !has_steps).map(|gate| Span::from_ns(gate.bound.max));
-        limits.limits.max_outage = gates.limits.max_outage.into_iter().chain(outside).min();
+        limits.limits.max_outage = gates.limits.max_outage;
+        if !has_steps && let Some(gate) = FigureBound::all(scenario).into_iter().find(FigureBound::is_outside_gate) {
+            let outside = Span::from_ns(gate.bound.max);
+            limits.limits.max_outage = Some(gates.limits.max_outage.map_or(outside, |limit| limit.min(outside)));
+        }
 
         let mut stalls = Vec::new();
         for seed in seeds {
@@ -146,7 +155,7 @@ impl Timing {
                 timing.add_outages(&Outages { cluster: subject, simulated: &simulated, harm: harm(&result), start });
             }
             // A platform may kill a broker, which the ISRs of today do not show.
-            if let Some(trouble) = troubles(&result).first().filter(|_| is_first_harm) {
+            if is_first_harm && let Some(trouble) = troubles(&result).first() {
                 let outage = timing.harm.take().map(|outage| outage + ". ").unwrap_or_default();
                 timing.harm = Some(outage + &trouble.cause.text);
             }
@@ -179,6 +188,7 @@ impl Timing {
             if targets.iter().any(|id| scenario.cluster.kafka.broker(*id).is_some()) {
                 let start_up = scenario.broker_restart_time().1;
                 timing.rejoin_ns = timing.rejoin_ns.map(|time| if time == Span::ZERO { start_up } else { time });
+                timing.add_session_delay(scenario, subject);
             }
             // With steps, the whole scenario has run, and its recoveries with it.
             if !has_steps {
@@ -258,6 +268,20 @@ impl Timing {
         killed.iter().filter_map(|id| sizes::recovery(scenario, &even, *id)).max_by_key(|it| it.duration_ns)
     }
 
+    /// Allows for the old sessions of the killed brokers, which may have ended before the runs measured the recovery.
+    fn add_session_delay(&mut self, scenario: &Scenario, subject: &Subject) {
+        let deployment = scenario.deployment();
+        for planned in &scenario.faults {
+            if let Some(down) = stops::taken_down(planned, scenario, &deployment, subject.census.controller) {
+                self.session_delay = self.session_delay.max(stops::session_delay(planned, &down, scenario));
+            }
+        }
+        if self.session_delay > Span::ZERO {
+            let registered = scenario.broker_restart_time().1 + self.session_delay;
+            self.rejoin_ns = self.rejoin_ns.map(|time| time.max(registered));
+        }
+    }
+
     fn add_write_rate(&mut self, subject: &Subject, targets: &BTreeSet<BrokerId>) {
         self.write_rate = targets.iter().filter_map(|id| subject.census.write_rates.get(id)).max().copied();
         if !subject.census.reading.is_live {
@@ -270,7 +294,8 @@ impl Timing {
         let stops = scenario.faults.iter().filter(|planned| planned.fault.operation().is_none());
         let downtime =
             stops.map(|planned| stops::downtime(planned, scenario)).fold(scenario.broker_restart_time().1, Span::max);
-        let downtime = downtime + self.log_recovery.map_or(Span::ZERO, |recovery| recovery.duration_ns);
+        let recovery = self.log_recovery.map_or(Span::ZERO, |recovery| recovery.duration_ns);
+        let downtime = downtime + self.session_delay + recovery;
 
         let copies = Copies::of(subject);
         let all = Vec::from_iter(
@@ -290,6 +315,11 @@ impl Timing {
     fn add_outages(&mut self, outages: &Outages<'_>) {
         if self.harm.is_none() {
             self.harm = outages.worst(Replicas::Real);
+        }
+        // A run measures the delays of acknowledged records, and a partition without a leader acknowledges none.
+        let leaderless = outages.longest_without_leader();
+        if leaderless >= STALL && leaderless > self.read_stall_ns {
+            (self.read_stall_ns, self.is_read_stall_longer) = (leaderless, true);
         }
         if let Some(outage) = outages.worst(Replicas::Guessed) {
             self.doubt.get_or_insert(format!(

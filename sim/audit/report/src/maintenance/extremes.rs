@@ -131,11 +131,27 @@ fn outcome(report: &Report, other: &Report, unread: &[&UnreadTimer], extreme: Ex
 
 /// Returns the instruction that settles some timers.
 fn remedy(unread: &[&UnreadTimer], kafka: &Kafka) -> String {
-    let flags = first_few(&distinct(unread.iter().flat_map(|timer| timer.flags(kafka))));
-    match unread.iter().find_map(|timer| timer.flag_for_full_isrs(kafka)) {
-        Some(flag) => format!("State the real behaviour with {flags}, or with {flag} if the probe waits for the ISRs."),
-        None => format!("State the real behaviour with {flags}."),
+    let flags_of = |timers: &[&UnreadTimer]| distinct(timers.iter().flat_map(|timer| timer.flags(kafka)));
+    let (of_version, others): (Vec<_>, Vec<_>) = unread.iter().copied().partition(|timer| timer.depends_on_version());
+
+    let mut sentences = Vec::new();
+    if !others.is_empty() {
+        let flags = first_few(&flags_of(&others));
+        sentences.push(match others.iter().find_map(|timer| timer.flag_for_full_isrs(kafka)) {
+            Some(flag) => {
+                format!("State the real behaviour with {flags}, or with {flag} if the probe waits for the ISRs.")
+            }
+            None => format!("State the real behaviour with {flags}."),
+        });
     }
+    if !of_version.is_empty() {
+        let flags = flags_of(&of_version).join(" ");
+        sentences.push(format!(
+            "If `kubectl version` shows a server of 1.34 or later, confirm the wait with {flags}. On an older one, \
+             the real wait is 0s."
+        ));
+    }
+    sentences.join(" ")
 }
 
 /// Returns a warning for each unread timer that a run of the current cluster uses with its imported value.

@@ -1,7 +1,7 @@
 //! The lines on what a maintenance costs: the stall, the time to catch up, and the margin.
 
 use faultline_analysis::timeline::{about, many, size};
-use faultline_audit_core::maintenance::{Effect, RollTiming, Timing};
+use faultline_audit_core::maintenance::{Condition, Effect, RollTiming, Timing};
 use faultline_types::time::Span;
 
 use super::coordinators::LoadStalls;
@@ -39,6 +39,13 @@ pub(super) fn stall(timing: &Timing, effect: &Effect, loads: LoadStalls) -> Stri
     if timing.roll_harm.is_some() && timing.harm.is_none() && !effect.is_unsafe() {
         return "Unknown. The simulated roll did no harm, but its brokers are quicker than the real ones.".to_owned();
     }
+    if effect.affected.contains_key(&Condition::Offline) {
+        let mut text = "All reads and writes of an offline partition fail until it has a leader again.".to_owned();
+        if effect.affected.len() > 1 {
+            text += " Writes with acks=all to the others fail until enough replicas are back.";
+        }
+        return text;
+    }
     if effect.is_unsafe() && !effect.affected.is_empty() {
         return "Writes with acks=all to these partitions fail until enough replicas are back.".to_owned();
     }
@@ -55,7 +62,9 @@ pub(super) fn stall(timing: &Timing, effect: &Effect, loads: LoadStalls) -> Stri
     let mut text = format!("{writes} stall for {}", length(timing.write_stall_ns));
     // An open transaction holds back the readers with `read_committed` too.
     if loads.groups.max(loads.transactions) <= timing.read_stall_ns {
-        text += &format!(", and reads for {}", length(timing.read_stall_ns));
+        let reads = timing.read_stall_ns;
+        let reads = if timing.is_read_stall_longer { format!("at least {}", about(reads)) } else { length(reads) };
+        text += &format!(", and reads for {reads}");
     }
     text += &format!(" ({basis}).{cause}");
 
@@ -130,6 +139,9 @@ fn after_stop(timing: &Timing) -> Option<String> {
         text += &format!(", if it gets the workload's {}/s (--rate, --set record.size)", size(writes));
     } else if timing.write_rate.is_none() {
         text += ", plus the time to copy the missed writes, whose rate is unknown";
+    }
+    if timing.session_delay > Span::ZERO {
+        text += &format!(". The killed broker's old session delays its start by {}", about(timing.session_delay));
     }
     if let Some(recovery) = timing.log_recovery {
         text += &format!(

@@ -43,7 +43,11 @@ impl Report {
 
     /// Returns the facts on which a SAFE rests, and which no request to a broker shows in this phase.
     pub(super) fn migration_caveats(&self) -> Vec<String> {
-        let Some(migrating) = self.migrating().filter(|_| self.is_safe()) else { return Vec::new() };
+        let Some(migrating) = self.migrating() else { return Vec::new() };
+        if !self.is_safe() {
+            return Vec::new();
+        }
+
         let mut caveats = Vec::new();
         if migrating.phase == MigrationPhase::Joined {
             caveats.push(

@@ -215,7 +215,7 @@ impl Report {
         }
         harms.extend(worst.affected.iter().map(|(condition, all)| format!("{} {}", counted(all), words(*condition))));
         if !harms.is_empty() {
-            return format!("{action} leaves {}.", harms.join(" and "));
+            return format!("{action} leaves {}.{}", harms.join(" and "), self.uncounted(worst).unwrap_or_default());
         }
 
         if let Some(harm) = self.harm().or_else(|| self.slow_load.clone()) {
@@ -231,6 +231,14 @@ impl Report {
         let all = many(self.partitions(), "partition");
         let action = if self.check.effects.len() > 1 { "The maintenance" } else { &action };
         format!("{action} takes none of {all} offline or below min ISR.")
+    }
+
+    /// Returns a sentence on the topics with unknown replicas, if they go offline anyway because no broker is left.
+    fn uncounted(&self, effect: &Effect) -> Option<String> {
+        if effect.undecided.is_empty() || !self.check.running_brokers().is_subset(&effect.down.nodes) {
+            return None;
+        }
+        Some(format!(" No broker is left, so all partitions of {} go offline too.", first_few(&effect.undecided)))
     }
 
     /// Names an effect's cause: `Stopping broker 3`.

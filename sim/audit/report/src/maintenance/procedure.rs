@@ -4,7 +4,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::operation::{Operation, Roll};
 use faultline_scenario::roll::{Before, Plan};
-use faultline_scenario::supervisor::{Platform, timers};
+use faultline_scenario::supervisor::{Platform, Timers, timers};
 use faultline_types::kafka::dynamic_config::Throttle;
 use faultline_types::time::Span;
 
@@ -31,8 +31,10 @@ impl Report {
             self.assumed.push(procedure(roll, &nodes, without_timers.len() == plan.restarts().count()));
         }
 
+        // An unread wait has been checked at both extremes, so only one that the user has stated is an assumption.
+        let is_stated = |own: &Timers| own.min_ready > Span::ZERO && !own.unread.contains_key("min_ready");
         let mut all_timers = plan.restarts().filter_map(|restart| timers(kafka, restart.node));
-        if all_timers.any(|it| it.platform == Platform::StatefulSet && it.is_parallel && it.min_ready > Span::ZERO) {
+        if all_timers.any(|own| own.platform == Platform::StatefulSet && own.is_parallel && is_stated(own)) {
             let text = "Kubernetes is 1.34 or later. Earlier versions ignore minReadySeconds when they roll a \
                         StatefulSet with podManagementPolicy: Parallel.";
             self.assumed.push(text.to_owned());

@@ -58,7 +58,13 @@ impl Report {
         // Kubernetes takes a number of seconds.
         let value =
             if key.ends_with("Seconds") { (min_ready.as_ms() / 1_000).to_string() } else { show_span(min_ready) };
-        Some(format!("Set {key}={value}, so that even a slow broker is back in the ISRs before the next one stops."))
+        let mut text =
+            format!("Set {key}={value}, so that even a slow broker is back in the ISRs before the next one stops.");
+        if roll.is_parallel {
+            text += " With podManagementPolicy: Parallel, only Kubernetes 1.34 or later waits for that. On an older \
+                     one, also use OrderedReady, or roll the pods yourself with updateStrategy: OnDelete.";
+        }
+        Some(text)
     }
 
     /// Returns the obstacle of a broker that has lost its controller or its session.

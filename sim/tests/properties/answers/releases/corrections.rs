@@ -66,6 +66,28 @@ const CORRECTIONS: &[Correction] = &[
     },
     Correction {
         version: Version([0, 1, 6]),
+        entry: "relies on `minReadySeconds` in a `Parallel` StatefulSet",
+        explains: |change| {
+            let is_of_version = |doubt: &Value| doubt.as_str().is_some_and(|doubt| doubt.contains("before 1.34"));
+            change.new.status.exit == Some(1)
+                && list(&change.new.line("maintenance")["unread"]).iter().any(is_of_version)
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "counts as down until its old session has expired",
+        explains: |change| {
+            let most_down = |reply: &Reply| {
+                list(&reply.line("maintenance")["stops"]).iter().map(|stop| list(&stop["nodes"]).len()).max()
+            };
+            let is_kill = |text: &str| text.starts_with("kill ") || text.starts_with("host-crash ");
+            change.question.faults.iter().any(|fault| is_kill(&fault.text))
+                && most_down(&change.old).is_some_and(|old| Some(old) < most_down(&change.new))
+                && change.new.status.exit == Some(1)
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
         entry: "A small backlog obeys the copy rate",
         explains: |change| {
             let is_new = |id| !has_effect(&change.old, id) && has_effect(&change.new, id);

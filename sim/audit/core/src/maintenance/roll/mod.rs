@@ -14,7 +14,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::operation::{self, Operation};
 use faultline_scenario::roll::Plan;
-use faultline_scenario::supervisor::own_key;
+use faultline_scenario::supervisor::{Platform, own_key, timers};
 use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 use serde::Serialize;
@@ -44,6 +44,9 @@ pub struct RollTiming {
     pub min_ready_ns: Option<Span>,
     /// The name of that setting in the user's own file.
     pub min_ready_key: Option<String>,
+    /// Whether that setting is for a `Parallel` StatefulSet, in which Kubernetes before 1.34 ignores it.
+    #[serde(skip)]
+    pub is_parallel: bool,
     /// Its copy.
     #[serde(skip)]
     pub copy: CatchUp,
@@ -62,8 +65,17 @@ pub(super) struct Race {
     pub(super) lost_margin: Option<String>,
     /// The brokers that get no time for a controlled shutdown.
     pub(super) killed: Vec<BrokerId>,
-    /// The setting and the value with which the roll would wait long enough.
-    min_ready: Option<(String, Span)>,
+    min_ready: Option<LongerWait>,
+}
+
+/// The `min_ready` with which a roll would wait long enough.
+#[derive(Clone, Debug)]
+struct LongerWait {
+    /// The name of the setting in the user's own file.
+    key: String,
+    value: Span,
+    /// Whether any of the nodes that need it is in a `Parallel` StatefulSet.
+    is_parallel: bool,
 }
 
 /// One roll, in the cluster that the earlier steps leave.
@@ -121,9 +133,11 @@ impl Race {
         }
 
         // No wait makes up for a kill.
-        let min_ready = race.min_ready.take().filter(|_| race.killed.is_empty());
-        if let (Some(timing), Some((key, min_ready))) = (&mut race.timing, min_ready) {
-            (timing.min_ready_key, timing.min_ready_ns) = (Some(key), Some(min_ready));
+        if race.killed.is_empty()
+            && let (Some(timing), Some(wait)) = (&mut race.timing, race.min_ready.take())
+        {
+            (timing.min_ready_key, timing.min_ready_ns) = (Some(wait.key), Some(wait.value));
+            timing.is_parallel = wait.is_parallel;
         }
         Ok(race)
     }
@@ -164,6 +178,7 @@ impl Race {
                     next_stop_ns: allowed,
                     min_ready_ns: None,
                     min_ready_key: None,
+                    is_parallel: false,
                     copy,
                 });
             }
@@ -303,7 +318,7 @@ impl Roll<'_> {
     }
 
     /// Returns the setting and the value with which every node is back before the next stop, at the slowest speed.
-    fn min_ready(&self) -> Option<(String, Span)> {
+    fn min_ready(&self) -> Option<LongerWait> {
         let absent = self.slow.overlaps.iter().filter(|it| !it.is_deferred).flat_map(|overlap| &overlap.absent);
         let late = BTreeSet::from_iter(absent.map(|absence| absence.node));
         let mut longest = None;
@@ -312,8 +327,13 @@ impl Roll<'_> {
         }
 
         let (needed, node) = longest?;
-        let rounded = ROUNDING * needed.as_ns().div_ceil(ROUNDING.as_ns());
-        Some((own_key(&self.cluster.scenario.cluster.kafka, node, "min_ready"), rounded))
+        let kafka = &self.cluster.scenario.cluster.kafka;
+        let mut all_timers = late.iter().filter_map(|id| timers(kafka, *id));
+        Some(LongerWait {
+            key: own_key(kafka, node, "min_ready"),
+            value: ROUNDING * needed.as_ns().div_ceil(ROUNDING.as_ns()),
+            is_parallel: all_timers.any(|own| own.platform == Platform::StatefulSet && own.is_parallel),
+        })
     }
 
     fn too_long(&self, broker: BrokerId, wait: Span) -> String {

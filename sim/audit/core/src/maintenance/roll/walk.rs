@@ -10,7 +10,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 
 use crate::maintenance::catch_up::{CatchUp, Copies, Speed};
-use crate::maintenance::sizes;
+use crate::maintenance::{session, sizes};
 use crate::subject::Subject;
 
 /// Stands for the time of a copy that never ends. It is longer than any other, and sums with it do not overflow.
@@ -230,9 +230,14 @@ impl Walk<'_> {
         (scenario.start_up.0, longest)
     }
 
+    /// Returns the time that a kill adds to a start: the wait for the old session, and the log recovery.
     fn recovery(&self, restart: &Restart) -> Span {
-        let recovery = sizes::recovery(&self.cluster.scenario, &self.segments, restart.node);
-        recovery.filter(|_| restart.stop.is_abrupt()).map_or(Span::ZERO, |recovery| recovery.duration_ns)
+        if !restart.stop.is_abrupt() {
+            return Span::ZERO;
+        }
+        let scenario = &self.cluster.scenario;
+        let logs = sizes::recovery(scenario, &self.segments, restart.node);
+        session::delay(scenario, restart.node, Span::ZERO) + logs.map_or(Span::ZERO, |logs| logs.duration_ns)
     }
 
     /// Returns the shortest time from a node's start until its restart ends, if it needs these times to serve.
