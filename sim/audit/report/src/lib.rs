@@ -33,6 +33,7 @@ use faultline_types::time::Span;
 
 pub use self::capacity::Traffic;
 pub use self::diagnostics::{Diagnostic, cause_place};
+pub use self::instructions::Files;
 pub use self::report::{Report, Rows};
 pub use self::runs::{CellRun, Runs};
 

@@ -15,9 +15,9 @@ use faultline_scenario::Scenario;
 use faultline_scenario::census::Unread;
 
 use super::capacity::{Replication, Traffic};
-use super::instructions::Instructions;
 use super::mirrors::Failover;
 use super::policy::Policy;
+use faultline_audit_core::advice::Instructions;
 
 /// The verdict of an audit that depends on something unread.
 pub(super) const CANNOT_JUDGE: &str = "CANNOT JUDGE";

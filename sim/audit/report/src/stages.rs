@@ -1,5 +1,6 @@
 //! The stages of an audit, and the results that callers act on.
 
+use faultline_audit_core::advice::instructions;
 use faultline_audit_core::analysis::Problem;
 use faultline_audit_core::emergency::{rehearse, retarget};
 use faultline_audit_core::failure::Failure;
@@ -12,7 +13,7 @@ use faultline_scenario::Scenario;
 
 use super::policy::Policy;
 use super::report::{Cluster, Report, Stage};
-use super::{Error, Input, Pool, Request, capacity, instructions, mirrors, subjects};
+use super::{Error, Files, Input, Pool, Request, capacity, mirrors, subjects};
 
 impl Report {
     /// Analyses every partition of every cluster.
@@ -132,8 +133,8 @@ impl Report {
             return Ok(());
         }
 
-        // With several clusters, a file's name does not say which of them it configures.
-        let files = if self.clusters.len() == 1 { files } else { &[] };
+        let censuses = Vec::from_iter(self.clusters.iter().map(|cluster| cluster.subject.census.clone()));
+        let files = &Files::new(files, &censuses);
         let executor: Executor<'_> = &|count, task| pool.map(count, task);
         for cluster in &mut self.clusters {
             let audit = Audit { goal: &cluster.goal, seeds: self.seeds.0..self.seeds.1, executor };

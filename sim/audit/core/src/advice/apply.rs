@@ -9,10 +9,17 @@ use faultline_scenario::schedule::Schedule;
 use faultline_scenario::yaml::phrase;
 
 use super::setting::Change;
-use super::{cluster, sizes};
+use super::{Edit, Instructions, Origin, cluster, sizes};
+
+/// Returns the edits and commands that make a change.
+pub(super) fn instructions(origin: &dyn Origin, scenario: &Scenario, change: &Change) -> Instructions {
+    let mut instructions = cluster::instructions(origin, scenario, &change.layout).unwrap_or_default();
+    instructions.edits.extend(change.settings.iter().map(|setting| Edit::note(setting.phrase.clone())));
+    instructions
+}
 
 /// Returns the plan with a change; `None` if the result is invalid.
-pub(super) fn changed(plan: &Plan, change: &Change) -> Option<Result<Plan, Untested>> {
+pub(super) fn changed(_origin: &dyn Origin, plan: &Plan, change: &Change) -> Option<Result<Plan, Untested>> {
     let pairs: Vec<_> = change.settings.iter().map(|setting| (&setting.key, &setting.value)).collect();
     let configured = plan.scenario.with_settings(&pairs).ok();
 

@@ -14,6 +14,7 @@ use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::time::Span;
 
 use super::setting::{Change, Property, Setting, Settings};
+use super::{Instructions, Origin, instructions};
 use crate::change::{self, ASSIGNMENT, BOOTSTRAP, FACTOR, ZOOKEEPER_CONNECT, producer_option};
 use crate::failure::Kind;
 use crate::layout::{Layout, voters};
@@ -79,6 +80,17 @@ fn risk(change: &change::Change, cause: CauseId, cluster: &Scenario) -> Option<S
 /// Returns the scenario with changes that no setting expresses. `None` if the result is invalid.
 pub(super) fn with_layout(scenario: &Scenario, changes: &[change::Change]) -> Option<Scenario> {
     Some(subject(scenario).with(changes, &goal(scenario)).ok()?.scenario)
+}
+
+/// Returns the instructions for changes that no setting expresses. `None` if the result is invalid.
+pub(super) fn instructions(
+    origin: &dyn Origin,
+    scenario: &Scenario,
+    changes: &[change::Change],
+) -> Option<Instructions> {
+    let before = subject(scenario);
+    let after = before.with(changes, &goal(scenario)).ok()?;
+    Some(instructions::of((&before.scenario, &before.census), (&after.scenario, &after.census), changes, origin))
 }
 
 /// A kind of server.

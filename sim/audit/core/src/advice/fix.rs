@@ -10,6 +10,7 @@ use faultline_scenario::Scenario;
 use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
+use super::Instructions;
 use super::figure::Shift;
 use super::setting::{Change, Setting, instruction};
 
@@ -18,6 +19,8 @@ use super::setting::{Change, Setting, instruction};
 pub(super) struct Fix {
     pub(super) causes: Vec<(ClusterId, CauseId)>,
     pub(super) change: Change,
+    /// The edits and commands that make the change.
+    pub(super) instructions: Instructions,
     /// The scenario before the change.
     pub(super) scenario: Arc<Scenario>,
     /// The rerun with the change.
@@ -90,7 +93,7 @@ impl Fix {
 
     pub(super) fn json(&self) -> Value {
         let postponed = self.change.sequence.iter().flat_map(|sequence| &sequence.postponed);
-        json!({
+        let mut line = json!({
             "type": "fix",
             "still_missed": self.unmet,
             "postponed": Vec::from_iter(postponed.map(|(id, at)| json!({"fault": id, "at_ns": at}))),
@@ -101,6 +104,10 @@ impl Fix {
             "costs": self.costs,
             "risks": self.risks(),
             "text": self.text(),
-        })
+        });
+        for (name, value) in self.instructions.json() {
+            line[name] = value;
+        }
+        line
     }
 }

@@ -12,10 +12,12 @@ mod apply;
 pub(crate) mod candidates;
 mod class;
 mod cluster;
+pub mod everyday;
 mod experiments;
 mod figure;
 mod fix;
 mod goal;
+pub mod instructions;
 mod remainder;
 mod search;
 mod sequence;
@@ -45,6 +47,7 @@ use serde_json::{Value, json};
 pub use self::cluster::{Server, with_server};
 use self::figure::Figure;
 use self::fix::Fix;
+pub use self::instructions::{Edit, Instructions, NoFiles, Origin};
 use self::search::search;
 use self::setting::instruction;
 pub use self::setting::mirror_properties;
@@ -70,7 +73,18 @@ impl Fixes {
     /// Reruns a run that did not pass with other settings. Each cause that has a fix gets its text, and a run that
     /// fails its command gets its class.
     pub fn find(plan: &Plan, finished: &Finished, result: &mut RunResult, budget: Budget) -> Self {
-        let mut fixes = Self::of_settings(plan, finished, result, budget);
+        Self::find_in(&NoFiles, plan, finished, result, budget)
+    }
+
+    /// Like [`Self::find`], with instructions for the user's own files and topics.
+    pub fn find_in(
+        origin: &dyn Origin,
+        plan: &Plan,
+        finished: &Finished,
+        result: &mut RunResult,
+        budget: Budget,
+    ) -> Self {
+        let mut fixes = Self::of_settings(origin, plan, finished, result, budget);
         if let Some(upgrade) = harms::of(result).iter().find(|harm| fixes.yield_to(harm, result)) {
             let text = upgrade.fix.clone();
             result.fixes.insert(0, text.clone());
@@ -109,7 +123,13 @@ impl Fixes {
         harm.has_upgrade() && rank(Figure::measuring(harm.symptom)) <= rank(Some(first.gains[0].figure))
     }
 
-    fn of_settings(plan: &Plan, finished: &Finished, result: &mut RunResult, budget: Budget) -> Self {
+    fn of_settings(
+        origin: &dyn Origin,
+        plan: &Plan,
+        finished: &Finished,
+        result: &mut RunResult,
+        budget: Budget,
+    ) -> Self {
         if result.status() == Status::Pass {
             return Self::default();
         }
@@ -124,7 +144,7 @@ impl Fixes {
             return Self::default();
         }
 
-        let fixes = search(plan, finished, result, budget, &[]);
+        let fixes = search(origin, plan, finished, result, budget, &[]);
         for cause in result.causes.iter_mut().chain(&mut result.minor_causes) {
             if let Some(fix) = fixes.found.iter().find(|fix| fix.causes.contains(&(cause.cluster, cause.id))) {
                 cause.fix = Some(fix.text());
@@ -194,6 +214,11 @@ impl Fixes {
         self.found.iter().map(|fix| (instruction(&fix.change, &fix.scenario), fix.risks(), &fix.changed))
     }
 
+    /// Iterates over the instructions of the tested fixes, in the order of [`Self::applied`].
+    pub fn instructions(&self) -> impl Iterator<Item = &Instructions> {
+        self.found.iter().map(|fix| &fix.instructions)
+    }
+
     /// Returns a `fix` line for each fix, the `reruns` line if there was a change to try, and the `class` line of a
     /// run that fails its command.
     pub fn json(&self) -> Vec<Value> {
@@ -219,8 +244,19 @@ impl Fixes {
 
 /// Adds the known bugs and the fixes to a result. `budget` is for the fixes.
 pub fn complete(plan: &Plan, finished: &Finished, result: &mut RunResult, budget: Budget) -> Fixes {
+    complete_in(&NoFiles, plan, finished, result, budget)
+}
+
+/// Like [`complete`], with instructions for the user's own files and topics.
+pub fn complete_in(
+    origin: &dyn Origin,
+    plan: &Plan,
+    finished: &Finished,
+    result: &mut RunResult,
+    budget: Budget,
+) -> Fixes {
     bugs::attribute(plan, finished, result);
-    Fixes::find(plan, finished, result, budget)
+    Fixes::find_in(origin, plan, finished, result, budget)
 }
 
 /// Gives each cause without advice its first candidate change, for a run that cannot be repeated with other settings.

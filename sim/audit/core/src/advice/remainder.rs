@@ -40,7 +40,7 @@ impl Search<'_> {
             return None;
         }
 
-        let mut fixes = search(&plan, &finished, &result, self.budget, &original.bugs);
+        let mut fixes = search(self.origin, &plan, &finished, &result, self.budget, &original.bugs);
         // A fix says what the user's own command does with it, and that still has the bugs.
         self.renew(Budget::THOROUGH);
         fixes.found.retain_mut(|fix| {

@@ -19,7 +19,7 @@ use super::experiments::{self, Classified};
 use super::figure::Figure;
 use super::goal::Goal;
 use super::setting::Change;
-use super::{Fix, Fixes, action, apply, sequence};
+use super::{Fix, Fixes, Origin, action, apply, sequence};
 
 /// Maximum number of changes in one fix.
 const MAX_COMBINED: usize = 4;
@@ -47,6 +47,7 @@ pub(super) struct Trial {
 
 /// The original run, and the reruns made so far.
 pub(super) struct Search<'a> {
+    pub(super) origin: &'a dyn Origin,
     pub(super) plan: &'a Plan,
     pub(super) finished: &'a Finished,
     pub(super) result: &'a RunResult,
@@ -60,11 +61,18 @@ pub(super) struct Search<'a> {
 
 /// Searches the changes with which the command passes. If there are none, or if it passes already, searches a fix for
 /// each figure that is too high. Then classifies a run that fails its command.
-pub(super) fn search(plan: &Plan, finished: &Finished, result: &RunResult, budget: Budget, fixed: &[Defect]) -> Fixes {
+pub(super) fn search(
+    origin: &dyn Origin,
+    plan: &Plan,
+    finished: &Finished,
+    result: &RunResult,
+    budget: Budget,
+    fixed: &[Defect],
+) -> Fixes {
     let goal = Goal::new(&plan.scenario, *result.gates(), result.status());
     // The other figures end at a violation that stopped the run, so they cannot be compared.
     let targets = if finished.judgement.ended_early { vec![Figure::Violations] } else { goal.missed(result) };
-    let mut search = Search { plan, finished, result, goal, budget, fixed, reruns: BTreeMap::new() };
+    let mut search = Search { origin, plan, finished, result, goal, budget, fixed, reruns: BTreeMap::new() };
     if let Some(fixes) = search.without_bugs() {
         return fixes;
     }
@@ -337,7 +345,7 @@ impl Search<'_> {
         let edits = change.edits(&self.plan.scenario);
         if !self.reruns.contains_key(&edits) {
             // The candidates do not know every constraint between settings and versions.
-            let Some(changed) = apply::changed(self.plan, &change) else { return Ok(None) };
+            let Some(changed) = apply::changed(self.origin, self.plan, &change) else { return Ok(None) };
             let rerun = changed.and_then(|plan| self.rerun(plan));
             self.reruns.insert(edits.clone(), rerun.map(Rc::new));
         }
@@ -407,6 +415,7 @@ impl Search<'_> {
 
         Fix {
             causes: trial.parts.iter().map(|part| part.cause).collect(),
+            instructions: apply::instructions(self.origin, &self.plan.scenario, &joined(&trial.parts)),
             change: joined(&trial.parts),
             scenario: Arc::clone(&self.plan.scenario),
             changed: trial.rerun.plan.clone(),

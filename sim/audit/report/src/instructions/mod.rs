@@ -1,273 +1,93 @@
-//! Turns a recommendation into commands and edits that fit the cluster's release and platform.
-//!
-//! The commands come first, and the edits with their rolling restart afterwards.
+//! The user's files, as the origin of the instructions that make a change.
 
-mod clients;
-mod descriptions;
-mod draft;
-mod listeners;
-mod nodes;
-mod properties;
-mod servers;
 #[cfg(test)]
 mod tests;
-mod topics;
 #[cfg(test)]
 mod unplannable_tests;
-mod yaml;
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use faultline_audit_core::change::{Change, producer_option};
-use faultline_audit_core::tools::{Access, CLIENT_CONFIG, Tools};
-use faultline_audit_core::unplannable::Unplannable;
-use faultline_import::Kind;
-use faultline_scenario::Scenario;
-use faultline_scenario::census::{Census, Platform};
-use faultline_scenario::not_simulated::CONSTRAINTS;
-use faultline_types::id::BrokerId;
-use faultline_types::kafka::dynamic_config::MIN_ISR;
-use serde::Serialize;
+use faultline_audit_core::advice::Origin;
+use faultline_audit_core::advice::instructions::{ChartKeys, InputFile, Kind};
+use faultline_import as import;
+use faultline_scenario::census::Census;
+use faultline_scenario::yaml::node::Node;
+use faultline_types::id::ClusterId;
 
-use self::draft::Draft;
-pub(super) use self::draft::Edit;
-use self::nodes::NewNode;
-
-const FACTOR: &str = "replication.factor";
-const ASSIGNMENT: &str = "assignment";
-const ZOOKEEPER_CONNECT: &str = "zookeeper.connect";
-const TRANSACTION_STATE: &str = "__transaction_state";
-const TRANSACTION_MIN_ISR: &str = "transaction.state.log.min.isr";
-
-/// Everything that applies a recommendation to a real cluster.
-#[derive(Clone, Debug, Default, Serialize)]
-pub(super) struct Instructions {
-    /// Changes to files, to make after the commands.
-    pub(super) edits: Vec<Edit>,
-    /// Shell commands in a safe order, to run in the directory of the plans.
-    pub(super) commands: Vec<String>,
-    /// The commands that undo them.
-    pub(super) rollback: Vec<String>,
-    /// Warnings to read first.
-    pub(super) hazards: Vec<String>,
-    /// Name and content of each file that the commands read.
-    pub(super) plans: Vec<(String, String)>,
-    /// Number of replicas that the reassignment copies.
-    pub(super) moved_replicas: u64,
+/// The files and censuses of an import.
+#[derive(Clone, Debug, Default)]
+pub struct Files {
+    inputs: Vec<InputFile>,
+    censuses: Vec<Census>,
+    overrides: Vec<String>,
 }
 
-/// The order of commands. No phase leaves a partition with fewer replicas than its min ISR.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Phase {
-    Nodes,
-    Configure,
-    Reassign,
-    /// Raises `min.insync.replicas`.
-    Tighten,
-}
+impl Files {
+    /// Takes the path and content of each file, and the census of each cluster in the order of their ids.
+    pub fn new(files: &[(String, String)], censuses: &[Census]) -> Self {
+        let mut seen = BTreeSet::new();
+        let distinct = files.iter().filter(|(name, _)| seen.insert(name));
+        let inputs = distinct.map(|(name, text)| input_file(name, text, censuses)).collect();
+        Self { inputs, censuses: censuses.to_vec(), overrides: Vec::new() }
+    }
 
-impl Phase {
-    fn of(key: &str, old: Option<&str>, new: &str) -> Self {
-        let number = |text: &str| text.parse::<u32>().ok();
-        if key == MIN_ISR && number(new) > old.and_then(number) { Self::Tighten } else { Self::Configure }
+    /// Adds the keys of the command's `--set` arguments.
+    #[must_use]
+    pub fn with_overrides(self, keys: impl IntoIterator<Item = String>) -> Self {
+        Self { overrides: keys.into_iter().collect(), ..self }
     }
 }
 
-/// Commands that belong together.
-#[derive(PartialEq, Eq)]
-struct Step {
-    phase: Phase,
-    apply: Vec<String>,
-    undo: Vec<String>,
-}
-
-/// Collects the instructions. Each submodule adds the methods for one subject.
-struct Writer<'a> {
-    before: (&'a Scenario, &'a Census),
-    after: (&'a Scenario, &'a Census),
-    platform: Platform,
-    tools: Tools,
-    drafts: Vec<Draft<'a>>,
-    steps: Vec<Step>,
-    /// The topics whose replicas should move, but for which no plan is safe.
-    left_out: BTreeSet<&'a str>,
-    out: Instructions,
-}
-
-/// Returns the instructions that turn `before` into `after`. `files` are pairs of path and content.
-pub(super) fn of(
-    before: (&Scenario, &Census),
-    after: (&Scenario, &Census),
-    changes: &[Change],
-    files: &[(String, String)],
-) -> Instructions {
-    let (cluster, census) = before;
-    let drafts = drafts(files);
-    let access = listeners::access(cluster, &drafts, None);
-
-    // A broker with replicas out of sync may be down, so the commands prefer another, and one with a known address.
-    let lagging: BTreeSet<_> =
-        census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|partition| &partition.out_of_sync).collect();
-    let brokers = cluster.cluster.kafka.initial_brokers().map(|broker| broker.id);
-    let broker = brokers.min_by_key(|id| (lagging.contains(id), !access.brokers.contains_key(id)));
-    let platform = census.platform;
-    let tools = Tools::new(cluster, platform, &access, broker);
-
-    let unplannable = Unplannable::of(cluster, census);
-    let moving = changes.iter().flat_map(|change| moving_topics(change, before));
-    let (mut left_out, mut moving): (BTreeSet<&str>, _) = moving.partition(|topic| unplannable.reason(topic).is_some());
-    let mut out = Instructions { hazards: unplannable.explain(left_out.iter().copied()), ..Instructions::default() };
-
-    let unplannable = unplannable.with_new_constraints();
-    for change in changes {
-        if let Change::TopicSetting { topics, key: CONSTRAINTS, .. } = change {
-            let topics = topics.iter().map(String::as_str);
-            out.hazards.extend(unplannable.explain(topics.clone()));
-            for topic in topics {
-                if unplannable.reason(topic).is_some() {
-                    left_out.insert(topic);
-                } else {
-                    moving.insert(topic);
-                }
-            }
-        }
-    }
-
-    let mut writer = Writer { before, after, platform, tools, drafts, steps: Vec::new(), left_out, out };
-    let (mut voters, mut brokers) = (Vec::new(), Vec::new());
-    for change in changes {
-        match change {
-            Change::Setting { key, .. } if key.starts_with("supervisor.") => writer.note(change.text(cluster)),
-            Change::Setting { key, value } => writer.set(key, value),
-            Change::TopicSetting { key: ASSIGNMENT | CONSTRAINTS, .. } => {}
-            Change::TopicSetting { topics, key: FACTOR, value } => writer.set_declared_factor(topics, value),
-            Change::TopicSetting { topics, key, value } => writer.set_on_topics(topics, key, value),
-            Change::Racks => writer.set_racks(),
-            Change::Spread => writer.spread(),
-            Change::MoveVoter { from, host, site } => writer.move_voter(from, host, site),
-            Change::AddVoter { id, host, site } => voters.push(NewNode { id: *id, host, site }),
-            Change::AddBroker { id, host, site } => {
-                // A later change may spread the brokers.
-                let topology = &after.0.topology;
-                let site = topology.host(host).map_or(site.as_str(), |host| topology.site_name_of(host));
-                brokers.push(NewNode { id: *id, host, site });
-            }
-        }
-    }
-
-    // New nodes copy the edited files.
-    writer.add_voters(&voters);
-    for broker in &brokers {
-        writer.add_broker(broker);
-    }
-    writer.reassign(moving);
-    writer.finish(&access)
-}
-
-/// Returns the addresses that the files advertise.
-pub(super) fn access(cluster: &Scenario, files: &[(String, String)]) -> Access {
-    listeners::access(cluster, &drafts(files), None)
-}
-
-fn drafts(files: &[(String, String)]) -> Vec<Draft<'_>> {
-    let mut seen = BTreeSet::new();
-    files.iter().filter(|(name, _)| seen.insert(name)).filter_map(|(name, text)| Draft::new(name, text)).collect()
-}
-
-/// Returns the topics whose replicas a change may move.
-fn moving_topics<'a>(change: &'a Change, (cluster, census): (&Scenario, &'a Census)) -> Vec<&'a str> {
-    match change {
-        Change::TopicSetting { topics, key: FACTOR | ASSIGNMENT, .. } => topics.iter().map(String::as_str).collect(),
-        Change::Setting { key: "offsets.topic.replication.factor", .. } => vec!["__consumer_offsets"],
-        Change::Setting { key: "transaction.state.log.replication.factor", .. } => vec![TRANSACTION_STATE],
-        Change::Setting { key: FACTOR, .. } | Change::Racks | Change::Spread => {
-            if cluster.workload.named_topics.is_empty() {
-                vec!["your topics"]
-            } else {
-                census
-                    .topics
-                    .iter()
-                    .filter(|topic| topic.placement.is_empty())
-                    .map(|topic| topic.name.as_str())
-                    .collect()
-            }
-        }
-        _ => Vec::new(),
+fn input_file(name: &str, text: &str, censuses: &[Census]) -> InputFile {
+    let kind = import::kind(name, text).map(kind);
+    let is_client = kind == Some(Kind::Client);
+    InputFile {
+        name: name.to_owned(),
+        text: text.to_owned(),
+        kind,
+        // With several clusters, a file's name does not say which of them it configures.
+        cluster: (censuses.len() <= 1).then_some(ClusterId(0)),
+        is_yaml: import::is_yaml(name),
+        is_terraform: import::is_terraform(name),
+        is_producer: is_client && import::configures_producer(name, text),
+        is_consumer: is_client && !import::configures_producer(name, text),
     }
 }
 
-fn sibling(file: &str, name: &str) -> PathBuf {
-    Path::new(file).with_file_name(name)
-}
-
-impl<'a> Writer<'a> {
-    fn set(&mut self, key: &str, value: &str) {
-        match (key, producer_option(key)) {
-            (_, Some(name)) => self.set_on_producers(name, value),
-            ("bootstrap.servers", _) => self.extend_bootstrap_lists(),
-            (ZOOKEEPER_CONNECT, _) => self.extend_zookeeper_connect(),
-            (FACTOR, _) => self.set_default_factor(value),
-            _ => self.set_on_servers(key, value),
-        }
-
-        match key {
-            MIN_ISR => {
-                self.warn_of_default_min_isr();
-                if !self.left_out.is_empty() {
-                    self.hazard(
-                        "Change the default min.insync.replicas only after the topics without a plan have their new \
-                         replicas: a partition with too few replicas refuses writes.",
-                    );
-                }
-            }
-            // The brokers' property counts only when the topic is created.
-            TRANSACTION_MIN_ISR => self.set_on_topics(&[TRANSACTION_STATE.to_owned()], MIN_ISR, value),
-            _ => {}
-        }
-    }
-
-    fn file_of(&mut self, node: BrokerId) -> Option<&mut Draft<'a>> {
-        self.drafts.iter_mut().find(|draft| draft.is_properties(Kind::Broker) && draft.node_id() == Some(node))
-    }
-
-    fn note(&mut self, text: impl Into<String>) {
-        push_once(&mut self.out.edits, Edit::note(text.into()));
-    }
-
-    fn hazard(&mut self, text: impl Into<String>) {
-        push_once(&mut self.out.hazards, text.into());
-    }
-
-    fn step(&mut self, phase: Phase, apply: Vec<String>, undo: Vec<String>) {
-        push_once(&mut self.steps, Step { phase, apply, undo });
-    }
-
-    fn finish(mut self, access: &Access) -> Instructions {
-        if !self.steps.is_empty() {
-            if self.platform != Platform::SelfManaged {
-                self.hazard("Set BOOTSTRAP to a broker's address, and add --command-config if it needs TLS or SASL.");
-            } else if access.is_secured {
-                self.hazard(format!(
-                    "The commands read an administrator's TLS and SASL settings from {CLIENT_CONFIG}."
-                ));
-            } else if access.brokers.is_empty() {
-                self.hazard("The commands assume a plaintext listener on port 9092: check --bootstrap-server.");
-            }
-        }
-
-        self.steps.sort_by_key(|step| step.phase);
-        Instructions {
-            edits: self.drafts.iter().flat_map(Draft::edits).chain(self.out.edits).collect(),
-            commands: self.steps.iter().flat_map(|step| step.apply.clone()).collect(),
-            rollback: self.steps.into_iter().rev().flat_map(|step| step.undo).collect(),
-            ..self.out
-        }
+fn kind(imported: import::Kind) -> Kind {
+    match imported {
+        import::Kind::Broker => Kind::Broker,
+        import::Kind::Ensemble => Kind::Ensemble,
+        import::Kind::Client => Kind::Client,
+        import::Kind::MirrorMaker => Kind::MirrorMaker,
+        import::Kind::Topics => Kind::Topics,
+        import::Kind::Description => Kind::Description,
+        import::Kind::Deployment => Kind::Deployment,
     }
 }
 
-fn push_once<T: PartialEq>(all: &mut Vec<T>, new: T) {
-    if !all.contains(&new) {
-        all.push(new);
+impl Origin for Files {
+    fn census(&self, cluster: ClusterId) -> Option<&Census> {
+        self.censuses.get(usize::from(cluster.0))
+    }
+
+    fn files(&self) -> &[InputFile] {
+        &self.inputs
+    }
+
+    fn overrides(&self) -> &[String] {
+        &self.overrides
+    }
+
+    /// The import has reported any syntax error.
+    fn properties(&self, file: &str, text: &str) -> Vec<(usize, String, String)> {
+        import::properties(file, text).unwrap_or_default()
+    }
+
+    fn chart_keys(&self, file: &str, document: &Node, property: &str) -> Option<ChartKeys> {
+        let beside = |name: &str| std::fs::read_to_string(Path::new(file).with_file_name(name)).ok();
+        let import::ChartKeys { root, named, extra } = import::chart_keys(file, document, property, &beside)?;
+        Some(ChartKeys { root, named, extra })
     }
 }

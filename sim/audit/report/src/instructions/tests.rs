@@ -1,8 +1,15 @@
+use faultline_audit_core::advice::Instructions;
+use faultline_audit_core::advice::instructions::of;
+use faultline_audit_core::change::Change;
 use faultline_audit_core::platform::lowest_ms;
-use faultline_scenario::census::Bootstrap;
+use faultline_scenario::Scenario;
+use faultline_scenario::census::{Bootstrap, Platform};
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 
 use super::*;
 
+const FACTOR: &str = "replication.factor";
 const SESSION: &str = "broker.session.timeout.ms";
 const BROKER: &str = "process.roles=broker\nnode.id=1\nlisteners=PLAINTEXT://one:9192\n";
 const CONTROLLER: &str =
@@ -37,7 +44,7 @@ workload:
 
     fn instruct(&self, changes: &[Change], files: &[(&str, &str)]) -> Instructions {
         let files: Vec<_> = files.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect();
-        of((&self.cluster, &self.before), (&self.cluster, &self.after), changes, &files)
+        of((&self.cluster, &self.before), (&self.cluster, &self.after), changes, &Files::new(&files, &[]))
     }
 
     /// Returns a file after its edits.

@@ -1,11 +1,18 @@
 //! A rollback plan lists exactly the replicas that the listing shows, or the topic gets no plan.
 
+use faultline_audit_core::advice::Instructions;
+use faultline_audit_core::advice::NoFiles;
+use faultline_audit_core::advice::instructions::of;
+use faultline_audit_core::change::Change;
 use faultline_import::{Answers, Files, clusters, into_scenario};
-use faultline_scenario::census;
+use faultline_scenario::Scenario;
+use faultline_scenario::census::{self, Census};
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 use serde_json::{Value, json};
 
-use super::*;
-
+const FACTOR: &str = "replication.factor";
+const TRANSACTION_STATE: &str = "__transaction_state";
 const OFFSETS: &str = "__consumer_offsets";
 const PLACEMENT: &str = r#"{"version":1,"replicas":[{"count":2,"constraints":{"rack":"ams"}}]}"#;
 
@@ -45,7 +52,7 @@ fn instruct((cluster, before): &(Scenario, Census)) -> Instructions {
     }
     let topics = Vec::from_iter(before.topics.iter().map(|topic| topic.name.clone()));
     let change = |key, value: &str| Change::TopicSetting { topics: topics.clone(), key, value: value.to_owned() };
-    of((cluster, before), (cluster, &after), &[change(FACTOR, "3"), change(MIN_ISR, "2")], &[])
+    of((cluster, before), (cluster, &after), &[change(FACTOR, "3"), change(MIN_ISR, "2")], &NoFiles)
 }
 
 fn partitions(plan: &str) -> Value {

@@ -1,6 +1,6 @@
 //! Sets a server property in files that describe a whole cluster.
 
-use faultline_import::{self as import, ChartKeys, Kind};
+use super::{ChartKeys, Kind};
 use faultline_scenario::yaml::node::Node;
 
 use super::Writer;
@@ -41,7 +41,7 @@ impl Writer<'_> {
     /// Sets a property in `server_properties` of the MSK configuration.
     pub(super) fn set_in_msk(&mut self, key: &str, value: &str) {
         let mut heredocs = Vec::new();
-        for (index, draft) in self.drafts.iter().enumerate().filter(|(_, draft)| import::is_terraform(draft.name)) {
+        for (index, draft) in self.drafts.iter().enumerate().filter(|(_, draft)| draft.file.is_terraform) {
             let heredoc = |number: usize| {
                 let (_, marker) = draft.line(number).trim().strip_prefix("server_properties")?.split_once("<<")?;
                 let is_end = |number: &usize| draft.line(*number).trim() == marker.trim_start_matches('-');
@@ -64,8 +64,7 @@ impl Writer<'_> {
     /// Returns the files with values of a Kafka chart, by index.
     pub(super) fn charts(&self, key: &str) -> Vec<(usize, ChartKeys)> {
         let chart = |(index, draft): (usize, &Draft<'_>)| {
-            let beside = |name: &str| std::fs::read_to_string(super::sibling(draft.name, name)).ok();
-            Some((index, import::chart_keys(draft.name, draft.objects().first()?, key, &beside)?))
+            Some((index, draft.input.chart_keys(draft.name, draft.objects().first()?, key)?))
         };
         self.drafts.iter().enumerate().filter_map(chart).collect()
     }

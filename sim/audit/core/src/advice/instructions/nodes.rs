@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use faultline_import::Kind;
+use super::Kind;
 use faultline_report::text::command::quoted;
 use faultline_scenario::census::Platform;
 use faultline_scenario::cluster::FIXED;
@@ -11,7 +11,8 @@ use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::options::OptionValue as _;
 
-use super::draft::{Draft, Edit};
+use super::Edit;
+use super::draft::Draft;
 use super::properties::entries;
 use super::{Phase, Writer, sibling};
 

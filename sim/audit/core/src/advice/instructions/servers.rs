@@ -1,6 +1,6 @@
 //! Changes the configuration of brokers and controllers.
 
-use faultline_import::Kind;
+use super::Kind;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::Platform;
 use faultline_scenario::cluster::Broker;

@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use faultline_import as import;
 use faultline_scenario::yaml::node::{self, Key, Node, Position, Value};
 
 use super::draft::{Draft, indentation, is_comment, with_value};
@@ -19,7 +18,7 @@ fn key<'a>(node: &'a Node, path: &[&str]) -> Option<&'a Key> {
 impl Draft<'_> {
     /// Returns its documents, with the items of a Kubernetes list in place of the list. A template has none.
     pub(super) fn objects(&self) -> Vec<Node> {
-        if !import::is_yaml(self.name) {
+        if !self.file.is_yaml {
             return Vec::new();
         }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_audit_core::tools::{THROTTLE, plan_with_observers};
+use crate::tools::{THROTTLE, plan_with_observers};
 use faultline_scenario::census::Platform;
 use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_scenario::yaml::node::Node;

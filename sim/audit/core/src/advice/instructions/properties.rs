@@ -1,6 +1,6 @@
 //! Reads and edits property files.
 
-use faultline_import::{self as import, Kind};
+use super::Kind;
 use faultline_types::id::BrokerId;
 
 use super::draft::Draft;
@@ -29,12 +29,12 @@ impl Draft<'_> {
     /// Returns whether it is a property file of this kind, rather than a script that writes one.
     pub(super) fn is_properties(&self, kind: Kind) -> bool {
         let is_script = self.original.starts_with("#!") || self.name.ends_with(".sh") || self.original.contains("<<");
-        self.kind == Some(kind) && !is_script && !import::is_yaml(self.name) && !self.name.contains("Dockerfile")
+        self.kind == Some(kind) && !is_script && !self.file.is_yaml && !self.name.contains("Dockerfile")
     }
 
     /// Returns the line, key and value of each property. The import has reported any syntax error.
     pub(super) fn properties(&self) -> Vec<(usize, String, String)> {
-        import::properties(self.name, &self.text()).unwrap_or_default()
+        self.input.properties(self.name, &self.text())
     }
 
     pub(super) fn property(&self, key: &str) -> Option<String> {

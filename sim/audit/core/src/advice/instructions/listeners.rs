@@ -1,7 +1,7 @@
 //! The addresses that the nodes' files advertise.
 
-use faultline_audit_core::tools::Access;
-use faultline_import::Kind;
+use super::Kind;
+use crate::tools::Access;
 use faultline_scenario::Scenario;
 
 use super::draft::Draft;

@@ -1,41 +1,8 @@
 //! A working copy of a user's file. Several changes to one line become one edit.
 
-use std::fmt;
 use std::ops::Range;
 
-use faultline_import::{self as import, Kind};
-use serde::Serialize;
-
-/// A line to replace or add.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Edit {
-    /// File to edit or create; `None` if the change belongs in none of the given files.
-    pub(super) file: Option<String>,
-    /// The line to replace, from 1, as numbered before all edits; `None` to append.
-    pub(super) line: Option<usize>,
-    /// The new line or lines, or an instruction if there is no file.
-    pub(super) text: String,
-}
-
-impl Edit {
-    pub(super) fn note(text: String) -> Self {
-        Self { file: None, line: None, text }
-    }
-}
-
-impl fmt::Display for Edit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(file) = &self.file else { return f.write_str(&self.text) };
-        let lines: Vec<&str> = self.text.lines().map(str::trim).collect();
-        match (self.line, &lines[..]) {
-            (Some(line), []) => write!(f, "{file}:{line}: delete the line"),
-            (Some(line), [text]) => write!(f, "{file}:{line}: {text}"),
-            (Some(line), _) => write!(f, "{file}:{line}: replace with the lines `{}`", lines.join("`, `")),
-            (None, [text]) => write!(f, "{file}: add {text}"),
-            (None, _) => write!(f, "{file}: create with the lines `{}`", lines.join("`, `")),
-        }
-    }
-}
+use super::{Edit, InputFile, Kind, Origin};
 
 /// A line of a working copy.
 #[derive(Clone)]
@@ -51,18 +18,22 @@ pub(super) struct Draft<'a> {
     pub(super) name: &'a str,
     pub(super) kind: Option<Kind>,
     pub(super) original: &'a str,
+    pub(super) file: &'a InputFile,
+    /// The input to which the file belongs, which can parse it.
+    pub(super) input: &'a dyn Origin,
     lines: Vec<Line>,
 }
 
 impl<'a> Draft<'a> {
     /// Returns `None` for a file without configuration, such as a listing of topics.
-    pub(super) fn new(name: &'a str, original: &'a str) -> Option<Self> {
-        let kind = import::kind(name, original);
-        if kind == Some(Kind::MirrorMaker) || kind == Some(Kind::Topics) && !import::is_yaml(name) {
+    pub(super) fn new(file: &'a InputFile, input: &'a dyn Origin) -> Option<Self> {
+        let InputFile { name, text: original, kind, .. } = file;
+        let kind = *kind;
+        if kind == Some(Kind::MirrorMaker) || kind == Some(Kind::Topics) && !file.is_yaml {
             return None;
         }
         let line = |(number, text): (usize, &str)| Line { origin: Some(number), text: text.to_owned() };
-        Some(Self { name, kind, original, lines: (1..).zip(original.lines()).map(line).collect() })
+        Some(Self { name, kind, original, file, input, lines: (1..).zip(original.lines()).map(line).collect() })
     }
 
     pub(super) fn text(&self) -> String {

@@ -1,7 +1,7 @@
 //! Changes the configuration of clients.
 
-use faultline_audit_core::change::libraries;
-use faultline_import::{self as import, Kind};
+use super::Kind;
+use crate::change::libraries;
 use faultline_scenario::advice::native_setting;
 use faultline_scenario::librdkafka;
 use faultline_types::id::BrokerId;
@@ -18,7 +18,7 @@ const BOOTSTRAP: &str = "bootstrap.servers";
 impl Draft<'_> {
     /// Returns the library whose producers the file configures, if any.
     fn producer_library(&self) -> Option<ClientProfile> {
-        if !self.is_properties(Kind::Client) || !import::configures_producer(self.name, self.original) {
+        if !self.is_properties(Kind::Client) || !self.file.is_producer {
             return None;
         }
         let is_librdkafka = self.properties().iter().any(|(_, key, value)| librdkafka::is_specific(key, value));
