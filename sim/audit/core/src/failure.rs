@@ -25,7 +25,7 @@ const MARGIN: Span = Span::from_secs(30);
 /// Extra one-way latency of a slow site.
 const SLOW: Span = Span::from_ms(300);
 /// Time that a broker gets for a controlled shutdown, as in Kubernetes' default grace period.
-const GRACE: Span = Span::from_secs(30);
+pub(crate) const GRACE: Span = Span::from_secs(30);
 /// Interval between two restarts, excluding the broker's start-up time. It allows a broker to shut down and rejoin the
 /// ISRs.
 const SETTLE: Span = Span::from_secs(40);

@@ -120,7 +120,7 @@ pub struct Effect {
 
 impl Effect {
     /// Checks the cluster as it is `then`, after any steps, and compares it with `today`.
-    pub(super) fn of(today: &Subject, then: &Subject, down: Down) -> Self {
+    pub(crate) fn of(today: &Subject, then: &Subject, down: Down) -> Self {
         let (running_today, running) = (running_brokers(today), running_brokers(then));
         let left = &running - &down.nodes;
         let stages = Vec::from_iter(down.earlier.iter().map(|nodes| &running - nodes));

@@ -1,0 +1,321 @@
+//! The harm that a change does in the everyday failures: one broker stopped, one killed, and a rolling restart.
+//!
+//! The analysis of the check before maintenance is exact for every partition and broker, but knows no timer and no
+//! client. Runs of the audit's light sample add those.
+
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_analysis::impact::Recorder;
+use faultline_analysis::timeline::{about, many};
+use faultline_engine::kernel::waits::Inspecting;
+use faultline_report::plan::Plan;
+use faultline_report::rerun::budget::Budget;
+use faultline_report::result::RunResult;
+use faultline_report::result::answer::MAX_PASSING_OUTAGE;
+use faultline_scenario::fault::Fault;
+use faultline_scenario::not_simulated::first_few;
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::config::Acks;
+use faultline_types::time::Span;
+use serde::Serialize;
+
+use crate::analysis::Analysis;
+use crate::failure::{self, Failure, GRACE, Kind};
+use crate::maintenance::{Down, Effect};
+use crate::sample::Sample;
+use crate::subject::Subject;
+use crate::{Goal, Trial};
+
+/// Two timings of one failure differ by a few heartbeats and back-offs, so a stall must grow by more.
+const NOISE: Span = Span::from_secs(5);
+/// Stands for the quorum among the names of topics, none of which can be empty.
+const QUORUM: &str = "";
+
+/// A failure that every cluster meets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Routine {
+    /// The controlled shutdown of one broker.
+    Stop,
+    /// SIGKILL for one broker.
+    Kill,
+    /// A rolling restart.
+    Roll,
+}
+
+impl Routine {
+    const ALL: [Self; 3] = [Self::Stop, Self::Kill, Self::Roll];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Stop => "stopping a broker",
+            Self::Kill => "the crash of a broker",
+            Self::Roll => "a rolling restart",
+        }
+    }
+}
+
+/// One everyday failure after a change, compared with the same failure before it.
+#[derive(Clone, Debug, Serialize)]
+pub struct Comparison {
+    /// The failure.
+    pub failure: Routine,
+    /// Whether it does more harm.
+    pub worse: bool,
+    /// The result, as a sentence.
+    pub text: String,
+}
+
+/// The side effects of a change.
+#[derive(Clone, Debug, Default)]
+pub struct SideEffects {
+    /// One comparison for each [`Routine`]; none if the scenario has no Kafka cluster.
+    pub comparisons: Vec<Comparison>,
+    /// Whether the stop of some broker was safe, and no longer is.
+    pub blocks_stops: bool,
+    /// Whether the stop of some broker takes out a topic, or the quorum, that it did not take out before.
+    pub stops_writes: bool,
+    /// The durability that the change gives up, as sentences.
+    pub durability: Vec<String>,
+}
+
+impl SideEffects {
+    /// Returns whether an everyday failure does more harm.
+    pub fn is_worse(&self) -> bool {
+        self.comparisons.iter().any(|comparison| comparison.worse)
+    }
+
+    /// Returns the sentences for a price: the durability that is lost, and the failures that became worse.
+    pub fn price(&self) -> Vec<String> {
+        let worse = self.comparisons.iter().filter(|comparison| comparison.worse);
+        // A stop that is unsafe implies the same of a crash and of a roll.
+        let shown = if self.stops_writes { 1 } else { Routine::ALL.len() };
+        self.durability.iter().cloned().chain(worse.take(shown).map(|comparison| comparison.text.clone())).collect()
+    }
+
+    /// Adds the side effects in another cluster of the same scenario.
+    pub fn add(&mut self, other: Self) {
+        self.blocks_stops |= other.blocks_stops;
+        self.stops_writes |= other.stops_writes;
+        self.durability.extend(other.durability);
+        for new in other.comparisons {
+            match self.comparisons.iter_mut().find(|own| own.failure == new.failure) {
+                Some(own) if own.worse && new.worse => own.text = format!("{} {}", own.text, new.text),
+                Some(own) if new.worse => *own = new,
+                Some(_) => {}
+                None => self.comparisons.push(new),
+            }
+        }
+    }
+}
+
+/// A cluster in the everyday failures. Each is simulated at most once, however many changes are compared with it.
+pub struct Everyday {
+    subject: Subject,
+    /// The topics that each broker's stop takes out, and those that its crash does.
+    outages: [Outages; 2],
+    failures: OnceCell<Vec<(Routine, Failure)>>,
+    runs: [OnceCell<Option<Trial>>; 3],
+}
+
+type Outages = BTreeMap<BrokerId, BTreeSet<String>>;
+
+impl Everyday {
+    /// Analyses a cluster. It is simulated only when a comparison needs that.
+    pub fn of(subject: Subject) -> Self {
+        let outages = [false, true].map(|is_abrupt| outages(&subject, is_abrupt));
+        Self { subject, outages, failures: OnceCell::new(), runs: Default::default() }
+    }
+
+    /// Compares the cluster `after` a change with this one. That takes up to six light runs of the `budget`, and three
+    /// for each further change. Without a budget, the analysis decides alone, and the texts say so.
+    pub fn compare(&self, after: Subject, budget: &mut Budget) -> SideEffects {
+        let after = Self::of(after);
+        let [stopped, killed] = [0, 1].map(|index| new_outages(&self.outages[index], &after.outages[index]));
+        let was_safe = |id: &BrokerId| self.outages[0].get(id).is_none_or(BTreeSet::is_empty);
+
+        let mut comparisons = Vec::new();
+        for failure in Routine::ALL {
+            let outages = if failure == Routine::Kill { &killed } else { &stopped };
+            let (worse, text) = if outages.is_empty() {
+                self.simulated(&after, failure, budget)
+            } else {
+                (true, after.outage_text(failure, outages))
+            };
+            comparisons.push(Comparison { failure, worse, text });
+        }
+
+        SideEffects {
+            comparisons,
+            blocks_stops: stopped.keys().any(was_safe),
+            stops_writes: !stopped.is_empty(),
+            durability: lost_durability(&self.subject, &after.subject),
+        }
+    }
+
+    /// Returns whether a failure's run is worse `after` a change, with the sentence for that.
+    fn simulated(&self, after: &Self, failure: Routine, budget: &mut Budget) -> (bool, String) {
+        let name = failure.name();
+        let runs = self.run(failure, budget).and_then(|old| Some((old, after.run(failure, budget)?)));
+        let Some((old, new)) = runs else {
+            return (false, format!("After this, {name} takes out no further partition. Its stall was not simulated."));
+        };
+
+        let (lost, failed) = (new.metrics.lost_records, new.metrics.failed_sends);
+        let reads = |trial: &Trial| trial.metrics.more.read_outage_ns.unwrap_or_default();
+        let is_longer = |old: Span, new: Span| new >= old + NOISE.max(old / 2);
+        let harm = if lost > 0 && old.metrics.lost_records == 0 {
+            "can lose acknowledged records".to_owned()
+        } else if new.is_blocked && !old.is_blocked {
+            "stops writes until the broker is back".to_owned()
+        } else if is_longer(old.covered_outage, new.covered_outage) {
+            format!("stalls writes for {} instead of {}", about(new.covered_outage), about(old.covered_outage))
+        } else if failed > 0 && old.metrics.failed_sends == 0 {
+            "makes sends fail".to_owned()
+        } else if is_longer(reads(old), reads(new)) {
+            format!("stalls reads for {} instead of {}", about(reads(new)), about(reads(old)))
+        } else if old.metrics.recovered && !new.metrics.recovered {
+            "leaves clients without recovery".to_owned()
+        } else {
+            return (false, format!("After this, {name} is no worse."));
+        };
+        (true, format!("After this, {name} {harm}."))
+    }
+
+    /// Returns the run of a failure; `None` if the audit cannot sample the cluster, or the budget is used up.
+    fn run(&self, routine: Routine, budget: &mut Budget) -> Option<&Trial> {
+        let cell = &self.runs[routine as usize];
+        if cell.get().is_none() && budget.runs == 0 {
+            return None;
+        }
+
+        let run = cell.get_or_init(|| {
+            let failures = self.failures.get_or_init(|| failures(&self.subject));
+            let (_, failure) = failures.iter().find(|(own, _)| *own == routine)?;
+            let plan = Plan::new(failure.scenario.clone(), 0.into());
+            let mut recorder = Recorder::new(&plan.scenario);
+            let finished = budget.run(0, || plan.begin().beyond_violations(), &mut Inspecting(&mut recorder)).ok()?;
+            let result = RunResult::new(&plan.scenario, &finished, recorder);
+            Some(crate::evaluate(failure, 0, &(finished, result)))
+        });
+        run.as_ref()
+    }
+
+    /// Describes the outages that a change adds.
+    fn outage_text(&self, failure: Routine, outages: &Outages) -> String {
+        let mut topics: BTreeSet<&str> = outages.values().flatten().map(String::as_str).collect();
+        let mut effects = Vec::new();
+        if topics.remove(QUORUM) {
+            effects.push("losing the quorum".to_owned());
+        }
+        if !topics.is_empty() {
+            effects.push(format!("stopping writes to {}", first_few(&Vec::from_iter(topics.iter()))));
+        }
+        let effect = effects.join(" and ");
+
+        // A topic whose replicas are unknown is listed for every broker, although it may be on few.
+        let count = self.outages[0].len();
+        let is_everywhere = |name: &String| {
+            self.subject
+                .topic(name)
+                .is_none_or(|it| !it.placement.is_empty() || usize::from(it.replication_factor) >= count)
+        };
+        let verb = if failure == Routine::Kill { "crash" } else { "be stopped" };
+        let cluster = match self.subject.scenario.cluster_name.as_str() {
+            "" => String::new(),
+            name => format!(" of {name}"),
+        };
+        let subject = if failure == Routine::Roll {
+            format!("the brokers{cluster} cannot be restarted in turn")
+        } else if !outages.values().all(|own| own.iter().any(is_everywhere)) {
+            format!("some brokers{cluster} cannot {verb}")
+        } else if outages.len() == count {
+            format!("no broker{cluster} can {verb}")
+        } else {
+            let ids = Vec::from_iter(outages.keys().map(ToString::to_string));
+            let noun = if ids.len() == 1 { "broker" } else { "brokers" };
+            format!("{noun} {}{cluster} cannot {verb}", first_few(&ids))
+        };
+        format!("After this, {subject} without {effect}.")
+    }
+}
+
+/// Returns the topics that the failure of each broker takes out, with [`QUORUM`] if it takes out that.
+fn outages(subject: &Subject, is_abrupt: bool) -> Outages {
+    let mut all = Outages::new();
+    for broker in subject.scenario.cluster.kafka.initial_brokers() {
+        let effect = Effect::of(subject, subject, Down { nodes: [broker.id].into(), is_abrupt, ..Down::default() });
+        let mut topics: BTreeSet<String> = effect.affected.values().flat_map(BTreeMap::keys).cloned().collect();
+        topics.extend(effect.undecided);
+        if effect.quorum.margin().is_none() {
+            topics.insert(QUORUM.to_owned());
+        }
+        all.insert(broker.id, topics);
+    }
+    all
+}
+
+/// Returns the outages that exist only `after` a change.
+fn new_outages(before: &Outages, after: &Outages) -> Outages {
+    let mut new = Outages::new();
+    for (id, topics) in after {
+        let added = before.get(id).map_or_else(|| topics.clone(), |old| topics - old);
+        if !added.is_empty() {
+            new.insert(*id, added);
+        }
+    }
+    new
+}
+
+/// Returns the everyday failures of a cluster's sample; none if the audit does not take such a cluster.
+fn failures(subject: &Subject) -> Vec<(Routine, Failure)> {
+    if crate::check(&subject.scenario).is_err() {
+        return Vec::new();
+    }
+
+    let goal = Goal { survive: Vec::new(), max_outage: MAX_PASSING_OUTAGE, max_lost: 0 };
+    let light = Subject { rate: None, ..subject.clone() };
+    let sample = Sample::of(&light, &Analysis::of(&light, &goal));
+    let standard = failure::standard(&sample.scenario, goal.max_outage);
+    let first = |kind| standard.iter().find(|failure| failure.kind == kind).cloned();
+
+    let mut stop = first(Kind::BrokerKilled);
+    for planned in stop.iter_mut().flat_map(|failure| &mut failure.scenario.faults) {
+        if let Fault::Kill { process } = planned.fault {
+            planned.fault = Fault::Stop { process, grace: GRACE };
+        }
+    }
+    let all = [stop, first(Kind::BrokerKilled), first(Kind::RollingRestart)];
+    Routine::ALL.into_iter().zip(all).filter_map(|(routine, failure)| Some((routine, failure?))).collect()
+}
+
+/// Describes the guarantees that a change gives up. No single failure of a healthy cluster need show their loss.
+fn lost_durability(before: &Subject, after: &Subject) -> Vec<String> {
+    let [mut acks, mut copies, mut elections] = [const { Vec::new() }; 3];
+    let earlier: BTreeMap<&str, _> = before.census.topics.iter().map(|topic| (topic.name.as_str(), topic)).collect();
+    for new in &after.census.topics {
+        let Some(old) = earlier.get(new.name.as_str()) else { continue };
+        if before.acks(old) == Acks::All && after.acks(new) != Acks::All {
+            acks.push(&new.name);
+        }
+        if before.min_isr(old) > 1 && after.min_isr(new) == 1 {
+            copies.push(&new.name);
+        }
+        if !before.is_unclean(old) && after.is_unclean(new) {
+            elections.push(&new.name);
+        }
+    }
+
+    let losses = [
+        (acks, "the crash of a leader"),
+        (copies, "the loss of a leader that is alone in its ISR"),
+        (elections, "the election of a replica that is out of sync"),
+    ];
+    let mut sentences = Vec::new();
+    for (topics, event) in losses.into_iter().filter(|(topics, _)| !topics.is_empty()) {
+        let names = if topics.len() > 4 { many(topics.len() as u64, "topic") } else { first_few(&topics) };
+        sentences.push(format!("It gives up durability: {event} can then lose acknowledged records of {names}."));
+    }
+    sentences
+}
