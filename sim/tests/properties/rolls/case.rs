@@ -166,6 +166,22 @@ impl RollCase {
         }
     }
 
+    /// Returns the stops of two replicas of a partition. The second comes after the first broker has started again, and
+    /// about when it has caught up.
+    pub(crate) fn timed_stops(&self, seed: u64) -> String {
+        let random = &mut Random::new(seed, Purpose::Schedule, named("timed stops"));
+        let duration = random.within(10, 40);
+        let started = duration + self.start_up.1 + 1;
+        let writes = RECORDS_PER_SECOND * RECORD_BYTES;
+        let copy = self.copy_rate.map_or(0, |rate| started * writes / (rate - writes));
+        let gap = match random.below(2) {
+            0 => copy * random.within(0, 100) / 100,
+            _ => copy * random.within(100, 300) / 100 + random.below(40),
+        };
+        let (first, second) = (self.assignment[0][0], self.assignment[0][1]);
+        format!("stop broker{first} at 0s for {duration}s; stop broker{second} at {}s for 10s", started + gap)
+    }
+
     /// Removes the keys that releases before the plan of a roll do not know.
     pub(crate) fn without_new_keys(mut self) -> Self {
         for set in &mut self.sets {

@@ -79,7 +79,7 @@ start: {{{start}}}"
 fn the_oracle_sees_the_outage_of_a_statefulset_without_probes() {
     let mut case = RollCase::generate(0);
     case.sets.iter_mut().for_each(|set| set.timers = vec![("platform", "statefulset".to_owned())]);
-    assert!(run(&case.yaml(), 0).unwrap().outage(&case).is_some());
+    assert!(run(&case.yaml(), ROLL, 0).unwrap().outage(&case).is_some());
 }
 
 #[test]

@@ -5,6 +5,7 @@
 mod case;
 mod examples;
 mod oracle;
+mod timed;
 
 use std::collections::BTreeMap;
 use std::env;
@@ -44,7 +45,10 @@ fn ask_other_build(yaml: &str, fault: &str, flags: &[&str]) -> Option<Result<har
     let directory = test_dir();
     write(directory.path(), "roll.yaml", yaml);
     sim.current_dir(directory.path()).env("FAULTLINE_FIX_RERUNS", "0");
-    sim.args(["run", "roll.yaml", "--format=json", "--fault", fault]).args(flags);
+    sim.args(["run", "roll.yaml", "--format=json"]).args(flags);
+    for phrase in fault.split("; ") {
+        sim.args(["--fault", phrase]);
+    }
     Some(harness::Report::of(&sim.output().unwrap()))
 }
 
@@ -57,15 +61,15 @@ pub(crate) fn answer(yaml: &str, fault: &str) -> Result<Value, String> {
     Ok(Report::new(&scenario, census, Source::Scenario, &Gates::default())?.json())
 }
 
-/// Runs the roll with one seed.
-fn run(yaml: &str, seed: u64) -> Result<History, String> {
-    if let Some(report) = ask_other_build(yaml, ROLL, &["-v", &format!("--seed={seed}")]) {
+/// Runs a fault with one seed.
+fn run(yaml: &str, fault: &str, seed: u64) -> Result<History, String> {
+    if let Some(report) = ask_other_build(yaml, fault, &["-v", &format!("--seed={seed}")]) {
         let report = report?;
         let start = report.of_type("run").find_map(|line| line["warm_up_ns"].as_u64()).ok_or("there is no run")?;
         return Ok(History { start, observations: report.of_type("observation").cloned().collect() });
     }
 
-    let (scenario, _) = parse(yaml, ROLL)?;
+    let (scenario, _) = parse(yaml, fault)?;
     let schedule = Schedule::draw(&scenario, seed);
     let mut observations = Vec::new();
     let mut keep = |seen: &Observed| {
@@ -103,11 +107,11 @@ fn check(case: &RollCase, seed: u64, roll: &Value) -> Result<Failures, String> {
 
     // The check itself has run seed 0.
     let yaml = case.yaml();
-    let history = run(&yaml, seed + 1)?;
+    let history = run(&yaml, ROLL, seed + 1)?;
     if roll["verdict"] == "SAFE" {
         failures.outage = history.outage(case).map(|outage| format!("with seed {}, {outage}", seed + 1));
         if failures.outage.is_none() {
-            failures.outage = run(&yaml, 0)?.outage(case).map(|outage| format!("with seed 0, {outage}"));
+            failures.outage = run(&yaml, ROLL, 0)?.outage(case).map(|outage| format!("with seed 0, {outage}"));
         }
     }
 

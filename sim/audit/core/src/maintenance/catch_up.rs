@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::timeline::size;
 use faultline_scenario::census::{CensusPartition, CensusTopic};
-use faultline_scenario::start::logs::write_rate;
+use faultline_scenario::start::logs::{Estimate, write_rate};
 use faultline_scenario::start::{self, DEFAULT_COPY_RATE};
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::dynamic_config::Throttle;
@@ -27,6 +27,17 @@ pub(super) enum Speed {
     Expected,
     /// The slowest that is plausible. A SAFE must hold at this speed.
     Slow,
+}
+
+impl Speed {
+    /// Returns the matching estimate of the logs that a killed broker recovers.
+    pub(super) const fn estimate(self) -> Estimate {
+        match self {
+            Self::Fast => Estimate::Low,
+            Self::Expected => Estimate::Even,
+            Self::Slow => Estimate::High,
+        }
+    }
 }
 
 /// A broker's copy of the data that it lacks, with the limit that delays it most.
@@ -251,7 +262,9 @@ impl<'a> Copies<'a> {
         };
 
         let mut resources = Vec::new();
-        if let Some(rate) = rate_of(id).filter(|_| intake.throttled.count > 0) {
+        if intake.throttled.count > 0
+            && let Some(rate) = rate_of(id)
+        {
             let (limit, logs) = (CopyLimit::FollowerThrottle, intake.throttled);
             resources.push(Resource { limit, rate, logs, other_load: 0 });
         }

@@ -102,7 +102,7 @@ pub(crate) fn of_stop(
         if successor.is_some() {
             queues.entry((successor, false)).or_default().push(number);
         }
-        let preferred = partition.replicas.first().copied().filter(|_| rebalances);
+        let preferred = if rebalances { partition.replicas.first().copied() } else { None };
         let last = if successor.is_none() { Some(leader) } else { preferred };
         if returns && last.is_some_and(|id| down.contains(&id)) {
             queues.entry((last, true)).or_default().push(number);

@@ -26,7 +26,10 @@ pub struct Deferral {
 impl Effect {
     /// Moves the harm that Strimzi's checks prevent into [`Self::deferral`], if they precede this stop.
     pub(super) fn defer(&mut self, cluster: &Subject) {
-        let Some(&node) = self.down.nodes.first().filter(|_| self.down.is_deferrable) else { return };
+        if !self.down.is_deferrable {
+            return;
+        }
+        let Some(&node) = self.down.nodes.first() else { return };
         let mut deferral = Deferral::default();
 
         let quorum = &mut self.quorum;

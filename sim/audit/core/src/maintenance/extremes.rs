@@ -175,7 +175,11 @@ impl UnreadTimer {
             let Some(own) = timers(kafka, node) else { continue };
             for (key, reason) in &own.unread {
                 let Some(timer) = Timer::of_key(key, own) else { continue };
-                if !uses.includes(timer, node, own) {
+                // The import's doubt about a `Parallel` roll is void once another policy has been stated.
+                let is_void = timer == Timer::MinReady
+                    && reason.contains("in a `Parallel` roll")
+                    && !own.unread.contains_key("pod_management");
+                if is_void || !uses.includes(timer, node, own) {
                     continue;
                 }
                 if let Some(known) = all.iter_mut().find(|known| known.timer == timer && known.reason == *reason) {

@@ -123,7 +123,7 @@ pub(super) fn session_delay(planned: &Planned, down: &Down, scenario: &Scenario)
 }
 
 /// Returns the whole time that a kill adds to the start-up of those brokers.
-fn kill_delay(planned: &Planned, down: &Down, scenario: &Scenario, segments: &ActiveSegments) -> Span {
+pub(super) fn kill_delay(planned: &Planned, down: &Down, scenario: &Scenario, segments: &ActiveSegments) -> Span {
     if !down.is_abrupt {
         return Span::ZERO;
     }
@@ -160,10 +160,12 @@ pub(super) fn visit(
     today: &Subject,
     check: &mut dyn FnMut(&Subject, Down),
 ) -> Result<(), String> {
-    let deployment = scenario.deployment();
-    let groups = down_together(scenario, &deployment, controller, today);
-    for down in &groups {
-        check(today, down.clone());
+    let mut groups = Vec::new();
+    for down in down_together(scenario, &timed_stops(scenario, controller), today) {
+        if !groups.contains(&down) {
+            check(today, down.clone());
+            groups.push(down);
+        }
     }
 
     // Steps have no fixed times, so each may overlap any of the faults.
@@ -249,17 +251,17 @@ fn down_in(stage: &Stage, nodes: BTreeSet<BrokerId>) -> Down {
     Down { nodes, is_abrupt, ..Down::default() }
 }
 
-/// Returns the distinct groups of servers that are down at the start of each fault.
-fn down_together(
-    scenario: &Scenario,
-    deployment: &Deployment,
-    controller: Option<BrokerId>,
-    today: &Subject,
-) -> Vec<Down> {
-    let taken = |planned| Some((planned, taken_down(planned, scenario, deployment, controller)?));
+/// Returns the faults that stop servers, each with those servers, in the order of their times.
+pub(super) fn timed_stops(scenario: &Scenario, controller: Option<BrokerId>) -> Vec<(&Planned, Down)> {
+    let deployment = scenario.deployment();
+    let taken = |planned| Some((planned, taken_down(planned, scenario, &deployment, controller)?));
     let mut faults = Vec::from_iter(scenario.faults.iter().filter_map(taken));
     faults.sort_by_key(|(planned, _)| planned.at);
+    faults
+}
 
+/// Returns the servers that are down at the start of each of the [`timed_stops`].
+pub(super) fn down_together(scenario: &Scenario, faults: &[(&Planned, Down)], today: &Subject) -> Vec<Down> {
     // Summing up the logs reads every partition, and matters only if a further fault can follow a kill.
     let segments = if faults.len() > 1 && faults.iter().any(|(_, own)| own.is_abrupt) {
         active_segments(scenario, &today.census, Estimate::Even)
@@ -268,11 +270,11 @@ fn down_together(
     };
 
     let mut groups: Vec<Down> = Vec::new();
-    for (begins, _) in &faults {
+    for (begins, _) in faults {
         let mut down = Down::default();
         let mut previous = None;
         let mut left_down = BTreeSet::new();
-        for (planned, own) in &faults {
+        for (planned, own) in faults {
             if planned.at > begins.at {
                 break;
             }
@@ -293,9 +295,7 @@ fn down_together(
             previous = Some(planned.at);
         }
         down.nodes.extend(left_down);
-        if !groups.contains(&down) {
-            groups.push(down);
-        }
+        groups.push(down);
     }
     groups
 }

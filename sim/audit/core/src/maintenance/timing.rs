@@ -92,8 +92,11 @@ pub struct Timing {
     pub copy: Option<CatchUp>,
     /// The catch-up of a rolling restart; `None` without one.
     pub roll: Option<RollTiming>,
-    /// A sentence on a roll that does not give its brokers the time that real ones need.
+    /// A sentence on a roll, or a series of stops, that does not give its brokers the time that real ones need.
     pub roll_harm: Option<String>,
+    /// A sentence on the time to leave between two stops, if the schedule may leave too little.
+    #[serde(skip)]
+    pub longer_gap: Option<String>,
     /// The smallest ISR of the users' partitions in the runs.
     pub smallest_isr: Option<usize>,
     /// A clause on why there is no margin, although each stop leaves one by itself.
@@ -235,6 +238,7 @@ impl Timing {
     fn add_rolls(&mut self, scenario: &Scenario, subject: &Subject, effects: &[Effect]) -> Result<(), String> {
         let race = Race::of(scenario, subject, effects)?;
         (self.roll, self.roll_harm, self.lost_margin) = (race.timing, race.harm, race.lost_margin);
+        self.longer_gap = race.longer_gap;
         // A certain harm settles the doubts about it.
         if self.harm.is_some() || self.roll_harm.is_some() {
             self.doubt = None;

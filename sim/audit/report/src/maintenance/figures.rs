@@ -37,7 +37,7 @@ impl Report {
 /// Describes the stall. The sample's coordinators load nothing, so the real loads are added to it.
 pub(super) fn stall(timing: &Timing, effect: &Effect, loads: LoadStalls) -> String {
     if timing.roll_harm.is_some() && timing.harm.is_none() && !effect.is_unsafe() {
-        return "Unknown. The simulated roll did no harm, but its brokers are quicker than the real ones.".to_owned();
+        return "Unknown. The simulation did no harm, but its brokers are quicker than the real ones.".to_owned();
     }
     if effect.affected.contains_key(&Condition::Offline) {
         let mut text = "All reads and writes of an offline partition fail until it has a leader again.".to_owned();

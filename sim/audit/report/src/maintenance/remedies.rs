@@ -47,6 +47,7 @@ impl Report {
             let fewer = if effect.down.nodes.len() > 1 { "stop fewer brokers at a time, or " } else { "" };
             lines.push(format!("Waiting does not help {all} of {topics}: {fewer}add replicas on other brokers first."));
         }
+        lines.extend(self.timing.as_ref().and_then(|timing| timing.longer_gap.clone()));
         lines.extend(self.longer_wait());
         lines
     }

@@ -66,6 +66,17 @@ const CORRECTIONS: &[Correction] = &[
     },
     Correction {
         version: Version([0, 1, 6]),
+        entry: "counts as out of sync until it has copied the writes that it missed",
+        explains: |change| {
+            let check = change.new.line("maintenance");
+            let is_of_gap = |doubt: &Value| doubt.as_str().is_some_and(|it| it.starts_with("the schedule may stop "));
+            let harm = check["simulation"]["roll_harm"].as_str().unwrap_or_default();
+            let is_too_soon = harm.starts_with("The schedule stops ") || list(&check["unread"]).iter().any(is_of_gap);
+            is_too_soon && change.new.status.exit == Some(1)
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
         entry: "relies on `minReadySeconds` in a `Parallel` StatefulSet",
         explains: |change| {
             let is_of_version = |doubt: &Value| doubt.as_str().is_some_and(|doubt| doubt.contains("before 1.34"));

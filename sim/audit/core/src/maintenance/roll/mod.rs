@@ -1,9 +1,10 @@
 //! The race between a roll and its brokers: whether each is back in the ISRs before the next one stops.
 //!
 //! `walk` follows the plan at three speeds, and `lagging` checks each stop at which an earlier node is not back. A harm at
-//! the fastest speed is certain, and one at only the slowest is a doubt.
+//! the fastest speed is certain, and one at only the slowest is a doubt. `timed` does the same for stops at fixed times.
 
 mod lagging;
+mod timed;
 mod walk;
 
 use std::borrow::Cow;
@@ -65,6 +66,8 @@ pub(super) struct Race {
     pub(super) lost_margin: Option<String>,
     /// The brokers that get no time for a controlled shutdown.
     pub(super) killed: Vec<BrokerId>,
+    /// A sentence on the time to leave between two stops at fixed times.
+    pub(super) longer_gap: Option<String>,
     min_ready: Option<LongerWait>,
 }
 
@@ -130,6 +133,10 @@ impl Race {
             if !effects.iter().any(Effect::is_unsafe) {
                 race.check_overlaps(&roll);
             }
+        }
+
+        if !effects.iter().any(Effect::is_unsafe) {
+            race.check_timed_stops(scenario, today);
         }
 
         // No wait makes up for a kill.
@@ -237,21 +244,21 @@ impl Race {
             }
         }
 
-        let mut doubt = None;
+        let mut first_doubt = None;
         for overlap in &roll.slow.overlaps {
             if overlap.is_deferred && self.lost_margin.is_some() {
                 continue;
             }
             let effect = lagging.effect(overlap, Speed::Slow);
             if effect.is_unsafe() && !overlap.is_deferred {
-                doubt = Some(roll.doubt(overlap, &effect));
+                first_doubt = Some(doubt(roll.cluster, "the roll", &roll.slow, overlap, &effect));
                 break;
             }
             if effect.is_unsafe() || !effect.next_failure.is_empty() {
-                self.lost_margin.get_or_insert(format!("the roll may stop {}", roll.stop(overlap)));
+                self.lost_margin.get_or_insert(format!("the roll may stop {}", stop(roll.cluster, overlap)));
             }
         }
-        let Some(doubt) = doubt else { return };
+        let Some(doubt) = first_doubt else { return };
         self.doubt.get_or_insert(doubt);
         if self.min_ready.is_none() {
             self.min_ready = roll.min_ready();
@@ -260,7 +267,7 @@ impl Race {
         for overlap in roll.fast.overlaps.iter().filter(|overlap| !overlap.is_deferred) {
             let effect = lagging.effect(overlap, Speed::Fast);
             if effect.is_unsafe() {
-                let (stop, harm) = (roll.stop(overlap), describe(&effect));
+                let (stop, harm) = (stop(roll.cluster, overlap), describe(&effect));
                 self.harm.get_or_insert(format!("The roll can stop {stop}, which leaves {harm}."));
                 break;
             }
@@ -269,54 +276,6 @@ impl Race {
 }
 
 impl Roll<'_> {
-    /// Describes an overlap: `broker 2 while broker 3 is still catching up`.
-    fn stop(&self, overlap: &Overlap) -> String {
-        let absent = Vec::from_iter(overlap.absent.iter().map(|absence| absence.node));
-        let verb = if absent.len() == 1 { "is" } else { "are" };
-        let is_starting = overlap.absent.iter().all(|absence| absence.starting > Span::ZERO);
-        let state = if is_starting { "starting" } else { "catching up" };
-        format!("{} while {} {verb} still {state}", self.name(&overlap.stopping), self.name(&absent))
-    }
-
-    fn name(&self, nodes: &[BrokerId]) -> String {
-        let are_brokers = nodes.iter().all(|id| self.cluster.scenario.cluster.kafka.broker(*id).is_some());
-        let noun = if are_brokers { "broker" } else { "node" };
-        let ids = Vec::from_iter(BTreeSet::from_iter(nodes).iter().map(ToString::to_string));
-        match &ids[..] {
-            [only] => format!("{noun} {only}"),
-            [first, second] => format!("{noun}s {first} and {second}"),
-            _ => format!("{noun}s {}", first_few(&ids)),
-        }
-    }
-
-    /// Describes a harm at the slowest speed, with what would settle it.
-    fn doubt(&self, overlap: &Overlap, effect: &Effect) -> String {
-        let brokers = self.cluster.scenario.cluster.kafka.initial_brokers().count();
-        let is_guessed = |name: &String| {
-            let topic = self.cluster.topic(name);
-            topic.is_some_and(|topic| topic.placement.is_empty() && usize::from(topic.replication_factor) < brokers)
-        };
-        let mut topics = effect.affected.values().flat_map(|partitions| partitions.keys());
-
-        // A copy that takes only a moment is not the reason.
-        let is_absent = |it: &&Return| overlap.absent.iter().any(|absence| absence.node == it.node);
-        let mut copies = self.slow.returns.iter().filter(is_absent).filter_map(|it| it.copy);
-        let reason = match copies.find(|copy| copy.duration.is_none_or(|time| time > Span::from_secs(1))) {
-            _ if !effect.affected.is_empty() && topics.all(is_guessed) => {
-                "Their replicas are unknown: use --bootstrap-server.".to_owned()
-            }
-            Some(copy) if copy.is_assumed => {
-                let [slow, fast] = [Speed::Slow, Speed::Fast].map(|speed| size(assumed_rate(copy.load, speed)));
-                let remedy = "measure it, and pass --set start.copy_rate";
-                format!("The copy rate may be anything from {slow}/s to {fast}/s: {remedy}.")
-            }
-            Some(copy) => format!("Its wait leaves too little margin for a copy at {}.", copy.describe_rate()),
-            None => "Its wait leaves no margin for a slow start, or for the seconds in which a real broker rejoins."
-                .to_owned(),
-        };
-        format!("the roll may stop {}, which could leave {}. {reason}", self.stop(overlap), describe(effect))
-    }
-
     /// Returns the setting and the value with which every node is back before the next stop, at the slowest speed.
     fn min_ready(&self) -> Option<LongerWait> {
         let absent = self.slow.overlaps.iter().filter(|it| !it.is_deferred).flat_map(|overlap| &overlap.absent);
@@ -345,6 +304,55 @@ impl Roll<'_> {
         let why = self.too_long(broker, wait);
         format!("the roll may time out: at the assumed rates, {why}. Raise it, or pass --set start.copy_rate.")
     }
+}
+
+/// Describes an overlap: `broker 2 while broker 3 is still catching up`.
+fn stop(cluster: &Subject, overlap: &Overlap) -> String {
+    let absent = Vec::from_iter(overlap.absent.iter().map(|absence| absence.node));
+    let verb = if absent.len() == 1 { "is" } else { "are" };
+    let is_starting = overlap.absent.iter().all(|absence| absence.starting > Span::ZERO);
+    let state = if is_starting { "starting" } else { "catching up" };
+    format!("{} while {} {verb} still {state}", name(cluster, &overlap.stopping), name(cluster, &absent))
+}
+
+fn name(cluster: &Subject, nodes: &[BrokerId]) -> String {
+    let are_brokers = nodes.iter().all(|id| cluster.scenario.cluster.kafka.broker(*id).is_some());
+    let noun = if are_brokers { "broker" } else { "node" };
+    let ids = Vec::from_iter(BTreeSet::from_iter(nodes).iter().map(ToString::to_string));
+    match &ids[..] {
+        [only] => format!("{noun} {only}"),
+        [first, second] => format!("{noun}s {first} and {second}"),
+        _ => format!("{noun}s {}", first_few(&ids)),
+    }
+}
+
+/// Describes a harm that the `actor` does at the slowest speed, with what would settle it.
+fn doubt(cluster: &Subject, actor: &str, slow: &Course, overlap: &Overlap, effect: &Effect) -> String {
+    let brokers = cluster.scenario.cluster.kafka.initial_brokers().count();
+    let is_guessed = |name: &String| {
+        let topic = cluster.topic(name);
+        topic.is_some_and(|topic| topic.placement.is_empty() && usize::from(topic.replication_factor) < brokers)
+    };
+    let mut topics = effect.affected.values().flat_map(|partitions| partitions.keys());
+
+    // A copy that takes only a moment is not the reason.
+    let is_absent = |it: &&Return| overlap.absent.iter().any(|absence| absence.node == it.node);
+    let mut copies = slow.returns.iter().filter(is_absent).filter_map(|it| it.copy);
+    let reason = match copies.find(|copy| copy.duration.is_none_or(|time| time > Span::from_secs(1))) {
+        _ if !effect.affected.is_empty() && topics.all(is_guessed) => {
+            "Their replicas are unknown: use --bootstrap-server.".to_owned()
+        }
+        Some(copy) if copy.is_assumed => {
+            let [slow, fast] = [Speed::Slow, Speed::Fast].map(|speed| size(assumed_rate(copy.load, speed)));
+            let remedy = "measure it, and pass --set start.copy_rate";
+            format!("The copy rate may be anything from {slow}/s to {fast}/s: {remedy}.")
+        }
+        Some(copy) => format!("Its wait leaves too little margin for a copy at {}.", copy.describe_rate()),
+        None => {
+            "Its wait leaves no margin for a slow start, or for the seconds in which a real broker rejoins.".to_owned()
+        }
+    };
+    format!("{actor} may stop {}, which could leave {}. {reason}", stop(cluster, overlap), describe(effect))
 }
 
 /// Describes the worst harm of an effect: `3 partitions of orders below min ISR`.

@@ -4,7 +4,7 @@
 //! soon as it can, since the kubelet's ticker may have any phase.
 
 use faultline_scenario::roll::{After, Before, Pace, Plan, Restart, Set};
-use faultline_scenario::start::logs::{ActiveSegments, Estimate, active_segments};
+use faultline_scenario::start::logs::{ActiveSegments, active_segments};
 use faultline_scenario::supervisor::{Check, timers};
 use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
@@ -16,9 +16,9 @@ use crate::subject::Subject;
 /// Stands for the time of a copy that never ends. It is longer than any other, and sums with it do not overflow.
 const NEVER: Span = Span::from_secs(1 << 32);
 /// Allowance for closing the logs, after a controlled shutdown has taken a broker out of the ISRs.
-const SHUTDOWN: Span = Span::from_secs(5);
+pub(super) const SHUTDOWN: Span = Span::from_secs(5);
 /// Allowance after a broker's listener opens, in which it learns its leaders, truncates its logs and is readmitted.
-const REJOIN: Span = Span::from_secs(5);
+pub(super) const REJOIN: Span = Span::from_secs(5);
 /// Time that a platform needs to notice that a pod is ready, and to send the next signal.
 const REACTION: Span = Span::from_secs(1);
 
@@ -84,13 +84,8 @@ struct Walk<'a> {
 
 /// Follows a plan that begins while some nodes are `absent`.
 pub(super) fn walk(plan: &Plan, cluster: &Subject, copies: &Copies<'_>, speed: Speed, absent: &[Absence]) -> Course {
-    let estimate = match speed {
-        Speed::Fast => Estimate::Low,
-        Speed::Expected => Estimate::Even,
-        Speed::Slow => Estimate::High,
-    };
     let segments = if plan.restarts().any(|restart| restart.stop.is_abrupt()) {
-        active_segments(&cluster.scenario, &cluster.census, estimate)
+        active_segments(&cluster.scenario, &cluster.census, speed.estimate())
     } else {
         ActiveSegments::new()
     };
@@ -123,6 +118,19 @@ pub(super) fn finite(time: Span) -> Option<Span> {
     if time < NEVER / 2 { Some(time) } else { None }
 }
 
+/// Returns the time from the moment at which a broker serves until it is in all its ISRs.
+pub(super) fn rejoin_time(cluster: &Subject, node: BrokerId, copy: CatchUp, speed: Speed) -> Span {
+    let Some(duration) = copy.duration else { return NEVER };
+    if speed != Speed::Slow {
+        return duration;
+    }
+    // A partition that a fetcher gains must wait for the fetch in flight.
+    let broker = cluster.scenario.cluster.kafka.broker(node);
+    let poll = Span::from_ms(broker.map_or(0, |broker| broker.config.replica_fetch_wait_max_ms.into()));
+    // Even with measured rates, real copies were only within a factor of 1.5 (docs/findings/validation.md).
+    duration + duration / 2 + REJOIN + poll
+}
+
 impl Walk<'_> {
     /// Follows one set, and returns the nodes that are absent at its end. `others` roll at the same time.
     fn follow(&mut self, set: &Set, others: &[BrokerId], mut absent: Vec<Absence>) -> Vec<Absence> {
@@ -140,7 +148,9 @@ impl Walk<'_> {
                 if self.speed == Speed::Slow {
                     concurrent.extend(others);
                     // A window moves on with any pod, so a slow one may stay in it for long.
-                    concurrent.extend(earlier.iter().map(|restart| restart.node).filter(|_| is_window));
+                    if is_window {
+                        concurrent.extend(earlier.iter().map(|restart| restart.node));
+                    }
                 }
                 let is_deferred = batch[0].before == Before::Spared;
                 self.course.overlaps.push(Overlap { stopping, absent: absent.clone(), concurrent, is_deferred });
@@ -176,7 +186,7 @@ impl Walk<'_> {
         let serving = launch + recovery;
         let allowance = if self.speed == Speed::Slow { SHUTDOWN + REJOIN } else { Span::ZERO };
         let copy = self.copies.after(node, queued + serving + allowance, self.has_lag, self.speed);
-        let back_after = serving + copy.map_or(Span::ZERO, |copy| self.rejoin_time(node, copy));
+        let back_after = serving + copy.map_or(Span::ZERO, |copy| rejoin_time(self.cluster, node, copy, self.speed));
 
         let mut held = self.held(restart, launch, recovery);
         let ignores_isrs = |next: &&Restart| !restart.ensures_full_isrs() && next.before != Before::Spared;
@@ -191,19 +201,6 @@ impl Walk<'_> {
             held += REACTION;
         }
         Absence { node, starting: serving.saturating_sub(held), behind: back_after.saturating_sub(held) }
-    }
-
-    /// Returns the time from the moment at which a broker serves until it is in all its ISRs.
-    fn rejoin_time(&self, node: BrokerId, copy: CatchUp) -> Span {
-        let Some(duration) = copy.duration else { return NEVER };
-        if self.speed != Speed::Slow {
-            return duration;
-        }
-        // A partition that a fetcher gains must wait for the fetch in flight.
-        let broker = self.cluster.scenario.cluster.kafka.broker(node);
-        let poll = Span::from_ms(broker.map_or(0, |broker| broker.config.replica_fetch_wait_max_ms.into()));
-        // Even with measured rates, real copies were only within a factor of 1.5 (docs/findings/validation.md).
-        duration + duration / 2 + REJOIN + poll
     }
 
     fn await_full_isrs(&mut self, absent: &[Absence]) {
