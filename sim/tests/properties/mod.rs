@@ -7,6 +7,7 @@
 mod answers;
 mod audit;
 mod cluster;
+mod fixes;
 mod harness;
 mod healthy;
 mod maintenance;
@@ -17,5 +18,4 @@ mod one_story;
 mod overlaps;
 mod rolls;
 mod true_cause;
-mod true_fix;
 mod unread_timers;

@@ -27,6 +27,7 @@ const SETTINGS: &[(&str, &[&str])] = &[
     ("producer.delivery.timeout.ms", &["600000"]),
     ("producer.metadata.max.age.ms", &["5000"]),
     ("producer.socket.connection.setup.timeout.ms", &["4000"]),
+    ("producer.transaction.timeout.ms", &["10000"]),
     ("consumer.request.timeout.ms", &["5000"]),
     ("consumer.session.timeout.ms", &["6000"]),
     ("consumer.metadata.max.age.ms", &["5000"]),
@@ -62,7 +63,7 @@ pub(super) fn question(seed: u64) -> Question {
 }
 
 /// Returns the class of a run, if it is established.
-pub(super) fn of(answer: &Answer) -> Option<&str> {
+pub(crate) fn of(answer: &Answer) -> Option<&str> {
     answer.line("class")["class"].as_str()
 }
 
@@ -90,18 +91,29 @@ pub(super) fn check_excuse(question: &Question, answer: &Answer) -> Checked {
         return Ok(Outcome::DoesNotApply);
     }
 
-    for (key, values) in SETTINGS {
-        for value in *values {
-            let mut changed = question.clone();
-            changed.options.push(format!("--set={key}={value}"));
-            // The program refuses a setting that the cluster lacks, or that contradicts another.
-            let passes_with = |seed| {
-                changed.seed = seed;
-                changed.measure().is_ok_and(|after| !after.is_red())
-            };
-            let passes = (question.seed..question.seed + SEEDS).all(passes_with);
-            ensure!(!passes, "{key}={value} passes with {SEEDS} seeds, but the class is {}", answer.line("class"));
-        }
+    for (setting, changed) in single_settings(question) {
+        let line = answer.line("class");
+        ensure!(!always_passes(&changed), "{setting} passes with {SEEDS} seeds, but the class is {line}");
     }
     Ok(Outcome::Holds)
+}
+
+/// Iterates over the settings of the brute-force search, each with the question that has it.
+pub(crate) fn single_settings(question: &Question) -> impl Iterator<Item = (String, Question)> {
+    let settings = SETTINGS.iter().flat_map(|(key, values)| values.iter().map(move |value| format!("{key}={value}")));
+    settings.map(|setting| {
+        let mut changed = question.clone();
+        changed.options.push(format!("--set={setting}"));
+        (setting, changed)
+    })
+}
+
+/// Returns whether a command passes with its seed and the next four.
+pub(crate) fn always_passes(question: &Question) -> bool {
+    let mut other = question.clone();
+    (question.seed..question.seed + SEEDS).all(|seed| {
+        other.seed = seed;
+        // The program refuses a setting that the cluster lacks, or that contradicts another.
+        other.measure().is_ok_and(|answer| answer.exit == 0)
+    })
 }

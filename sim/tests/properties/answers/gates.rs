@@ -12,7 +12,7 @@ const SECOND: u64 = 1_000_000_000;
 
 /// A gate. Durations are in seconds, and shares in percent.
 #[derive(Clone, Copy)]
-pub(super) enum Gate {
+pub(crate) enum Gate {
     WriteOutage(u64),
     ReadOutage(u64),
     Availability(u64),
@@ -60,7 +60,7 @@ impl Gate {
     }
 
     /// Returns a figure by which two runs can be compared. Lower is better.
-    pub(super) fn harm(self, answer: &Answer) -> u64 {
+    pub(crate) fn harm(self, answer: &Answer) -> u64 {
         let summary = answer.summary();
         let is_open = |side: &str| list(&summary["open_outages"]).iter().any(|open| open == side);
         match self {
@@ -73,7 +73,7 @@ impl Gate {
         }
     }
 
-    pub(super) fn is_missed(self, answer: &Answer) -> bool {
+    pub(crate) fn is_missed(self, answer: &Answer) -> bool {
         let limit = match self {
             Self::Availability(percent) => (100 - percent) * 10_000,
             _ => self.limit().map_or(0, |(_, limit)| limit),

@@ -5,16 +5,16 @@
 mod agreement;
 mod audit;
 mod blame;
-mod class;
+pub(super) mod class;
 mod conservation;
 mod files;
 mod fix;
-mod gates;
+pub(super) mod gates;
 mod mirrors;
 mod partitions;
-mod phrases;
+pub(super) mod phrases;
 mod probes;
-mod question;
+pub(super) mod question;
 mod quiet;
 mod releases;
 mod restarts;
@@ -112,8 +112,8 @@ fn no_copy_is_faster_than_its_link_or_its_throttle() {
 #[test]
 fn equivalent_spellings_of_a_fault_give_the_same_status_and_blame() {
     spellings::fuzz(property_seeds(12, 200));
-    // A total loss after it has ended, and two one-way cuts of which each direction waits for its own.
-    for seed in [20_689, 20_851, 20_999] {
+    // A total loss after it has ended or under a later cut, and two one-way cuts of which each direction waits for its own.
+    for seed in [20_689, 20_851, 20_999, 40_183] {
         spellings::fuzz(seed..seed + 1);
     }
 }

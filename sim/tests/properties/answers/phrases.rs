@@ -71,10 +71,10 @@ const NOT_GENERATED: [&str; 3] = ["fail-over", "fail-back", "redirect"];
 
 /// A fault, or steps that are valid only together, separated by semicolons.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct Phrase {
-    pub(super) text: String,
+pub(crate) struct Phrase {
+    pub(crate) text: String,
     /// Its start, which also identifies it in a report.
-    pub(super) at_ms: u64,
+    pub(crate) at_ms: u64,
 }
 
 impl Phrase {

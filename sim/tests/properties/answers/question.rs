@@ -23,20 +23,22 @@ pub(super) const BASE: &str = "base.yaml";
 pub(super) const SCHEDULED: &str = "scheduled.yaml";
 
 #[derive(Clone)]
-pub(super) struct Question {
-    pub(super) seed: u64,
+pub(crate) struct Question {
+    pub(crate) seed: u64,
     /// The working directory, which has the cluster's files.
-    pub(super) directory: PathBuf,
-    pub(super) options: Vec<String>,
-    pub(super) faults: Vec<Phrase>,
-    pub(super) gates: Vec<Gate>,
+    pub(crate) directory: PathBuf,
+    pub(crate) options: Vec<String>,
+    pub(crate) faults: Vec<Phrase>,
+    pub(crate) gates: Vec<Gate>,
+    /// Whether the seed generates the faults if there is no phrase.
+    pub(crate) has_random_faults: bool,
     /// The answers to its variations, several of which more than one property needs.
     variations: Rc<RefCell<BTreeMap<String, Answer>>>,
 }
 
 /// The JSON report of a run.
 #[derive(Clone)]
-pub(super) struct Answer(Rc<Report>);
+pub(crate) struct Answer(Rc<Report>);
 
 impl Question {
     pub(super) fn generate(seed: u64) -> Self {
@@ -56,12 +58,20 @@ impl Question {
     }
 
     /// Returns a question without any argument, in a directory that does not exist yet.
-    pub(super) fn empty(name: &str, seed: u64) -> Self {
+    pub(crate) fn empty(name: &str, seed: u64) -> Self {
         let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-{seed}"));
         if directory.exists() {
             std::fs::remove_dir_all(&directory).unwrap();
         }
-        Self { seed, directory, options: Vec::new(), faults: Vec::new(), gates: Vec::new(), variations: Rc::default() }
+        Self {
+            seed,
+            directory,
+            options: Vec::new(),
+            faults: Vec::new(),
+            gates: Vec::new(),
+            has_random_faults: false,
+            variations: Rc::default(),
+        }
     }
 
     /// Writes a cluster's files, and returns a question without faults or gates.
@@ -102,9 +112,9 @@ impl Question {
     }
 
     /// Returns the arguments, except for the seed.
-    pub(super) fn arguments(&self) -> Vec<String> {
+    pub(crate) fn arguments(&self) -> Vec<String> {
         let mut words = Vec::from_iter(self.faults.iter().flat_map(Phrase::flags));
-        if self.faults.is_empty() && !self.options.iter().any(|option| option == SCHEDULED) {
+        if self.faults.is_empty() && !self.has_random_faults && !self.options.iter().any(|option| option == SCHEDULED) {
             // Without any phrase, the seed would generate faults.
             words.push("--fault=wait until=reachable at 30s".to_owned());
         }
@@ -124,7 +134,7 @@ impl Question {
         sim
     }
 
-    fn command(&self, subcommand: &str) -> Command {
+    pub(crate) fn command(&self, subcommand: &str) -> Command {
         let mut sim = self.program();
         sim.arg(subcommand).args(self.arguments()).arg(format!("--seed={}", self.seed));
         sim
@@ -143,7 +153,7 @@ impl Question {
     }
 
     /// Returns only the verdict and its figures.
-    pub(super) fn measure(&self) -> Result<Answer, String> {
+    pub(crate) fn measure(&self) -> Result<Answer, String> {
         if let Some(known) = self.variations.borrow().get(&self.to_string()) {
             return Ok(known.clone());
         }
@@ -165,29 +175,29 @@ impl fmt::Display for Question {
 }
 
 impl Answer {
-    pub(super) fn of(output: &Output) -> Result<Self, String> {
+    pub(crate) fn of(output: &Output) -> Result<Self, String> {
         Ok(Self(Report::of(output)?.into()))
     }
 
-    pub(super) fn line(&self, kind: &'static str) -> &Value {
+    pub(crate) fn line(&self, kind: &'static str) -> &Value {
         self.of_type(kind).next().unwrap_or(&Value::Null)
     }
 
     /// Returns whether the run fails the command.
-    pub(super) fn is_red(&self) -> bool {
+    pub(crate) fn is_red(&self) -> bool {
         self.line("end")["exit"] == 1
     }
 
-    pub(super) fn headline(&self) -> &str {
+    pub(crate) fn headline(&self) -> &str {
         word(&self.line("headline")["summary"])
     }
 
     /// Returns a field of the summary; 0 if it is null.
-    pub(super) fn figure(&self, name: &str) -> u64 {
+    pub(crate) fn figure(&self, name: &str) -> u64 {
         self.summary().get(name).unwrap_or_else(|| panic!("the summary has no {name}")).as_u64().unwrap_or(0)
     }
 
-    pub(super) fn has_effect(&self, id: &str) -> bool {
+    pub(crate) fn has_effect(&self, id: &str) -> bool {
         list(&self.summary()["effects"]).iter().any(|effect| effect["id"] == id)
     }
 
@@ -197,7 +207,7 @@ impl Answer {
     }
 
     /// Returns the planned start of the fault with an id.
-    pub(super) fn start_ms(&self, id: u64) -> Option<u64> {
+    pub(crate) fn start_ms(&self, id: u64) -> Option<u64> {
         let fault = list(&self.line("run")["schedule"]).iter().find(|fault| fault["fault"] == id)?;
         Some(number(&fault["at_ns"]) / 1_000_000)
     }
@@ -212,16 +222,16 @@ impl Deref for Answer {
 }
 
 /// Returns the items of an array; none if the field is absent.
-pub(super) fn list(value: &Value) -> &[Value] {
+pub(crate) fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
 #[track_caller]
-pub(super) fn word(value: &Value) -> &str {
+pub(crate) fn word(value: &Value) -> &str {
     value.as_str().expect("the field is text")
 }
 
 #[track_caller]
-pub(super) fn number(value: &Value) -> u64 {
+pub(crate) fn number(value: &Value) -> u64 {
     value.as_u64().expect("the field is a number")
 }
