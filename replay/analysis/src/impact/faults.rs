@@ -179,10 +179,9 @@ impl Faults {
         }
     }
 
-    /// Returns a connection's state, with the blame that the equivalent two-way cut would get. The packets that a total
+    /// Gives a connection between two hosts the blame that the equivalent two-way cut would get. The packets that a total
     /// loss has dropped count as blocked.
-    pub(super) fn connection(&self, facts: &dyn Facts, from: ProcessId, to: ProcessId) -> Connection {
-        let mut connection = facts.connection(from, to);
+    pub(super) fn connection(&self, mut connection: Connection, hosts: [HostId; 2]) -> Connection {
         if let Some(lost) = connection.lost
             && let Some(id) = lost.by.filter(|id| self.total_losses.contains(id))
         {
@@ -192,9 +191,22 @@ impl Faults {
             }
         }
         if let Some(blocked) = &mut connection.blocked {
+            // The network blames the first of several cuts, but a cut drops a packet before any loss can.
+            if let Some(loss) = blocked.by.and_then(|cut| self.total_loss_before(cut, hosts, blocked.at)) {
+                *blocked = Dropped { by: Some(loss), is_active: self.is_active(loss), ..*blocked };
+            }
             blocked.by = blocked.by.map(|id| self.first_of_pair(id));
         }
         connection
+    }
+
+    /// Returns the first total loss that began before a cut, and still separated two hosts at the time `at`.
+    fn total_loss_before(&self, cut: FaultId, [a, b]: [HostId; 2], at: Instant) -> Option<FaultId> {
+        let separates = |id: &FaultId| {
+            let has_link = |loss: &Fault| loss.scope.links.contains(&(a, b)) || loss.scope.links.contains(&(b, a));
+            self.all.get(id).is_some_and(has_link) && self.ends.get(id).is_none_or(|end| at < *end)
+        };
+        self.total_losses.iter().copied().take_while(|id| *id < cut).find(separates)
     }
 
     /// Returns the first of two one-way cuts that are each other's reverse and last equally long; otherwise `id`.

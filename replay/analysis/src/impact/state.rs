@@ -18,6 +18,7 @@ use faultline_types::observation::{
 };
 use faultline_types::process::TERMINATED;
 use faultline_types::time::{Instant, Span};
+use faultline_types::waits::{Connection, Facts};
 
 use super::Replication;
 use super::faults::{self, Fault, Faults};
@@ -802,6 +803,11 @@ impl State {
     /// Returns a fault that stops all packets between two processes.
     pub(super) fn cut(&self, a: ProcessId, b: ProcessId) -> Option<FaultId> {
         self.faults.cut(self.host(a), self.host(b))
+    }
+
+    /// Returns the state of the connection between two processes, with the same blame for every spelling of a cut.
+    pub(super) fn connection(&self, facts: &dyn Facts, from: ProcessId, to: ProcessId) -> Connection {
+        self.faults.connection(facts.connection(from, to), [self.host(from), self.host(to)])
     }
 
     pub(super) fn majority(&self) -> usize {

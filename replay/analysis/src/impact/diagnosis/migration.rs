@@ -127,7 +127,7 @@ impl Diagnosis<'_> {
         let is_waiting = state.migration.as_ref().is_some_and(|it| it.has_quorum && !it.is_kraft());
         let Some(facts) = self.facts.filter(|_| is_waiting) else { return Vec::new() };
         let controllers = || state.deployment.controllers().map(|(_, process)| process);
-        let blocked = |node, controller| self.state.faults.connection(facts, node, controller).blocked;
+        let blocked = |node, controller| self.state.connection(facts, node, controller).blocked;
         let fault = |node| controllers().find_map(|controller| blocked(node, controller)?.by);
         let cut_off = state.started_brokers().chain(controllers()).filter_map(|node| Some((node, fault(node)?)));
         cut_off.filter(|(_, fault)| state.faults.is_active(*fault)).collect()

@@ -330,7 +330,7 @@ impl Diagnosis<'_> {
         if !matches!(self.state.absent.get(&broker)?, Absence::Killed | Absence::Exited(_) | Absence::Rolled(_)) {
             return None;
         }
-        let connection = self.state.faults.connection(self.facts?, client, broker);
+        let connection = self.state.connection(self.facts?, client, broker);
         let drops = [connection.lost, connection.blocked].into_iter().flatten().filter(|drop| drop.at >= since);
         drops.max_by_key(|drop| drop.at)?.by
     }
@@ -339,7 +339,7 @@ impl Diagnosis<'_> {
     /// No request to the former leader has to time out then.
     fn blocked_refresh(&self, Wait { client, since, .. }: Wait, former: ProcessId) -> Option<Chain> {
         let facts = self.facts?;
-        let blocked = |peer| self.state.faults.connection(facts, client, peer).blocked;
+        let blocked = |peer| self.state.connection(facts, client, peer).blocked;
         let last_drop = |peer| blocked(peer).map(|it| it.at).filter(|at| *at >= since);
         let is_dead = matches!(self.state.absent.get(&former)?, Absence::Killed | Absence::Exited(_));
         if !is_dead || self.state.cut(client, former).is_some() || last_drop(former).is_some() {
