@@ -71,7 +71,7 @@ use self::properties::source::Source;
 pub use self::remarks::escape::escape_controls;
 use self::remarks::findings::{Findings, Note, NoteKind, Place};
 pub use self::remarks::summary::summary;
-pub use clients::configures_producer;
+pub use clients::{configures_consumer, configures_producer};
 pub use compat::{clients, is_detail, topics};
 pub use imported::{Assumption, ImportError, ImportedCluster, NotModelled, NotSimulatedAt};
 pub use mirror_maker::MIRRORS_NOTHING;

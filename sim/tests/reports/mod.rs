@@ -9,6 +9,7 @@ mod first_screen;
 mod flaps;
 mod harm;
 mod incidents;
+mod instructions;
 mod pages;
 pub(crate) mod questions;
 mod read_outages;

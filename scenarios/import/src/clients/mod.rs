@@ -196,6 +196,11 @@ impl<'a> Settings<'a> {
     }
 }
 
+/// Returns whether a client's file configures consumers.
+pub fn configures_consumer(name: &str, text: &str) -> bool {
+    ClientFile::read(name, text, &mut Findings::default()).is_consumer
+}
+
 /// Returns whether a client's file configures producers.
 pub fn configures_producer(name: &str, text: &str) -> bool {
     ClientFile::read(name, text, &mut Findings::default()).is_producer

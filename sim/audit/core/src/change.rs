@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use faultline_analysis::timeline::about;
 use faultline_scenario::Scenario;
-use faultline_scenario::advice::native_setting;
 use faultline_scenario::census::CensusTopic;
 use faultline_scenario::not_simulated::{CONSTRAINTS, OBSERVERS, first_few};
 use faultline_scenario::placement;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::kafka::profile::ClientProfile;
+use faultline_types::time::Span;
 use serde::Serialize;
 
 use super::advice::candidates::supervisor;
+use super::advice::instructions::spelled;
 use super::observers;
 use super::subject::Role;
 
@@ -106,7 +108,7 @@ impl Change {
             }
             Self::Setting { key, value } => match producer_option(key) {
                 Some(name) => {
-                    let lines = libraries(cluster).into_iter().map(|client| native_setting(client, name, value));
+                    let lines = libraries(cluster).into_iter().map(|client| spelled(client, name, value));
                     format!("Set {}", Vec::from_iter(lines.collect::<BTreeSet<_>>()).join(", or "))
                 }
                 None => match supervisor::phrase(cluster, key, value) {
@@ -139,6 +141,23 @@ impl Change {
         }
     }
 
+    /// Names the machine or the site that the change needs, and that the cluster does not have.
+    pub(crate) fn need(&self, cluster: &Scenario) -> Option<String> {
+        let voter = if cluster.is_kraft() { "KRaft controller" } else { "ZooKeeper server" };
+        let (server, host, site) = match self {
+            Self::AddVoter { host, site, .. } | Self::MoveVoter { host, site, .. } => (voter, host, site),
+            Self::AddBroker { host, site, .. } => ("broker", host, site),
+            Self::Spread => return Some("two more availability zones".to_owned()),
+            Self::Setting { .. } | Self::TopicSetting { .. } | Self::Racks => return None,
+        };
+        let place = if cluster.topology.site(site).is_some() { site.clone() } else { format!("a new site ({site})") };
+        cluster
+            .topology
+            .host(host)
+            .is_none()
+            .then(|| format!("a new machine in {place} for a {server}, here called {host}"))
+    }
+
     /// Describes any drawback of the change that the simulation does not measure.
     pub fn trade_off(&self, cluster: &Scenario) -> Option<String> {
         Some(match self {
@@ -148,23 +167,24 @@ impl Change {
                 )
             }
             Self::Setting { key: FACTOR, value } | Self::TopicSetting { key: FACTOR, value, .. } => {
-                format!("storage and replication traffic: {value} copies of the changed topics")
+                format!("the changed topics need storage and replication traffic for {value} copies")
             }
             Self::Setting { key: UNCLEAN_ELECTION, .. } | Self::TopicSetting { key: UNCLEAN_ELECTION, .. } => {
-                "availability: a partition without an in-sync replica stays offline".to_owned()
+                "a partition without an in-sync replica stays offline".to_owned()
             }
             Self::Setting { key, value } | Self::TopicSetting { key, value, .. }
                 if key.ends_with(".placement.constraints") && !value.contains(r#""observers":[]"#) =>
             {
-                format!("storage: every observer holds a copy. {}", placement::CAVEAT.trim_end_matches('.'))
+                format!("every observer stores a copy. {}", placement::CAVEAT.trim_end_matches('.'))
             }
             Self::Setting { key, value } if key.ends_with(".ms") => {
-                format!("stability: a pause of {value} ms counts as a failure")
+                let pause = value.parse().map_or_else(|_| format!("{value} ms"), |ms| about(Span::from_ms(ms)));
+                format!("a pause of {pause}, as for a garbage collection, then counts as a failure")
             }
             Self::AddVoter { site, .. } | Self::MoveVoter { site, .. } if cluster.topology.site(site).is_none() => {
-                "sites: one more, simulated at the longest latency between the existing ones".to_owned()
+                "it takes one more site, simulated at the longest latency between the existing ones".to_owned()
             }
-            Self::Spread => "sites: two more, simulated 1 ms apart".to_owned(),
+            Self::Spread => "it takes two more sites, simulated 1 ms apart".to_owned(),
             _ => return None,
         })
     }

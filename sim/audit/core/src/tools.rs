@@ -130,6 +130,17 @@ impl Tools {
         self.alter("brokers --entity-default", key, Some(value))
     }
 
+    /// Gives each of the `brokers` one `rate` for all these properties.
+    pub fn set_throttle(&self, brokers: &[BrokerId], properties: &[&str], rate: u64) -> String {
+        let ids = Vec::from_iter(brokers.iter().map(ToString::to_string)).join(" ");
+        let rates = Vec::from_iter(properties.iter().map(|name| format!("{name}={rate}"))).join(",");
+        let entity = "--entity-type brokers --entity-name \"$broker\"";
+        format!(
+            "for broker in {ids}; do kafka-configs.sh {} --alter {entity} --add-config {rates}; done",
+            self.metadata_connection()
+        )
+    }
+
     /// Returns whether a change of the default `min.insync.replicas` may keep nodes from starting (KAFKA-19497).
     pub fn default_min_isr_is_hazardous(&self) -> bool {
         self.is_kraft && self.release.is_none_or(|release| release.has("4.0.0") && !release.has("4.2.0"))
@@ -204,7 +215,7 @@ pub fn plan_with_observers<'a>(moves: impl IntoIterator<Item = (Move<'a>, usize)
     format!(r#"{{"version":1,"partitions":[{entries}{separator}]}}{separator}"#)
 }
 
-pub(super) fn write_file(file: &str, content: &str) -> String {
+pub(crate) fn write_file(file: &str, content: &str) -> String {
     format!("echo {} > {file}", word(content))
 }
 

@@ -75,7 +75,7 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
             write!(output::report(Format::Text), "{}", Comparison::of(file, finished, checkpoints).text())?;
             command(["report", &file.path])
         }
-        Source::Scenario(again) => again.page().with(&plan.seeds.flags()),
+        Source::Scenario(again, _) => again.page().with(&plan.seeds.flags()),
     };
     if !explanation.is_notable() {
         let name = &plan.scenario.name;
@@ -94,7 +94,13 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
     write!(out, "{}", explanation.head())?;
     out.flush()?;
     let traces = explanation.trace();
-    reruns::print_causes(&plan, &explanation.finished, &mut explanation.result, budget, false, &mut out)?;
+    reruns::print_causes(
+        (source.origin(), &plan, &explanation.finished),
+        &mut explanation.result,
+        budget,
+        false,
+        &mut out,
+    )?;
     write!(out, "{}", explanation.steps(&traces))?;
 
     let (needed, interrupted) = needed(&explanation, plan.schedule.faults.len(), args.jobs)?;

@@ -122,7 +122,7 @@ pub(crate) fn write(
     let (finished, checkpoints) = print::finish(run, &mut Tee(&mut collector, &mut metrics));
     let comparison = match &source {
         Source::Recording(file) => Some(Comparison::of(file, &finished, &checkpoints)),
-        Source::Scenario(_) => None,
+        Source::Scenario(..) => None,
     };
     comparison.iter().try_for_each(|comparison| write!(out, "{}", comparison.text()))?;
     let mut printed = Ok(());
@@ -134,7 +134,7 @@ pub(crate) fn write(
         printed =
             writeln!(out, "{}", Summary::new(&plan, &finished, timeline).headline(result)).and_then(|()| out.flush());
         if args.kind == Kind::Page {
-            advice::complete(&plan, &finished, result, budget);
+            advice::complete_in(source.origin(), &plan, &finished, result, budget);
             other_seeds =
                 OtherSeeds::run(&plan, &finished, result, [args.seed, args.start_up_seed], budget, invocation);
         }
@@ -181,7 +181,7 @@ fn commands(source: &Source, seeds: Seeds) -> Vec<Command> {
             Command { what: "Replay the run", text: command(["replay", &file.path]) },
             Command { what: "Shrink it to a minimal failure", text: command(["shrink", &file.path]) },
         ],
-        Source::Scenario(again) => vec![
+        Source::Scenario(again, _) => vec![
             Command { what: "Print the report as text", text: again.with(&seeds.flags()) },
             Command {
                 what: "Save the run as a replay file",

@@ -1,10 +1,13 @@
 //! Resolves command-line arguments to a [`Plan`], a fully specified run.
 
+use faultline_audit::Files;
+use faultline_audit_core::advice::{NoFiles, Origin};
 use faultline_campaigns::fuzz::memory;
 pub(crate) use faultline_report::plan::Plan;
 use faultline_report::recording::ReplayFile;
 use faultline_report::result::gates::Gates;
 use faultline_report::steady::extend_warm_up;
+use faultline_scenario::census::Census;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::units::{expected_span, show_span};
 use faultline_scenario::{Scenario, Seeds};
@@ -33,11 +36,19 @@ pub(crate) struct Selection<'a> {
 /// The origin of a run.
 pub(crate) enum Source {
     Recording(Box<ReplayFile>),
-    /// A scenario, with the `sim run` command that chooses it.
-    Scenario(RepeatCommand),
+    /// A scenario, with the `sim run` command that chooses it, and its files.
+    Scenario(RepeatCommand, Files),
 }
 
 impl Source {
+    /// Returns the files for which fixes are written. A recording has none.
+    pub(crate) fn origin(&self) -> &dyn Origin {
+        match self {
+            Self::Recording(_) => &NoFiles,
+            Self::Scenario(_, files) => files,
+        }
+    }
+
     /// Prepares the jars, if there are any. A recording of other code is replaced by a run on them, see [`confirm`].
     /// Returns whether its failure, if it had one, is still there.
     pub(crate) fn host(&mut self, plan: &mut Plan, jobs: usize, invocation: &Invocation) -> Result<bool, Failure> {
@@ -62,15 +73,16 @@ impl Source {
 }
 
 impl Selection<'_> {
-    /// Returns the changed scenario and its `sim run` command. Remarks go to standard error.
-    pub(crate) fn scenario(&self, invocation: &Invocation) -> Result<(Scenario, RepeatCommand), Failure> {
+    /// Returns the changed scenario, its `sim run` command and the census of each imported cluster. Remarks go to
+    /// standard error.
+    pub(crate) fn scenario(&self, invocation: &Invocation) -> Result<(Scenario, RepeatCommand, Vec<Census>), Failure> {
         let default = invocation.jars.default_scenario("stretch-cluster");
         let mut chosen = self.cluster.choose_with_wan(self.named, default, self.cut.cut.is_some(), invocation)?;
         let mut scenario = self.cut.apply(chosen.scenario, &mut chosen.remarks, invocation)?;
         chosen.remarks.iter().for_each(output::print_stderr);
         change(&mut scenario, self.changes, invocation)?;
         invocation.jars.host(&mut scenario)?;
-        Ok((scenario, RepeatCommand::run(&chosen.words, invocation)))
+        Ok((scenario, RepeatCommand::run(&chosen.words, invocation), chosen.censuses))
     }
 
     /// Returns the run in a replay file, or a run of the scenario. The default seed is the same as for `sim run`.
@@ -91,8 +103,9 @@ impl Selection<'_> {
             replay_file::bound_outage_outside(&mut file, invocation.max_outage_outside)?;
             return Ok((file.plan(), Source::Recording(Box::new(file))));
         }
-        let (scenario, again) = self.scenario(invocation)?;
-        Ok((seeded(scenario, seed, start_up_seed)?, Source::Scenario(again)))
+        let (scenario, again, censuses) = self.scenario(invocation)?;
+        let files = self.cluster.origin(self.named, &censuses, invocation)?;
+        Ok((seeded(scenario, seed, start_up_seed)?, Source::Scenario(again, files)))
     }
 }
 

@@ -4,8 +4,9 @@ use std::env;
 use std::io::Write;
 use std::time::Duration;
 
-use faultline_audit_core::advice::Fixes;
+use faultline_audit_core::advice::{Fixes, Origin};
 use faultline_report::plan::Plan;
+use faultline_report::rerun::budget::with_progress;
 use faultline_report::rerun::{Budget, bugs};
 use faultline_report::result::RunResult;
 use faultline_report::text::details;
@@ -33,7 +34,7 @@ pub(crate) fn budget(default: Budget) -> Result<Budget, Failure> {
 /// Prints the verdict, and flushes each part before the reruns that the next one needs.
 pub(crate) fn print_verdict(
     summary: &Summary<'_>,
-    (plan, finished): (&Plan, &Finished),
+    (origin, plan, finished): (&dyn Origin, &Plan, &Finished),
     result: &mut RunResult,
     budget: Budget,
     verbose: bool,
@@ -43,20 +44,19 @@ pub(crate) fn print_verdict(
         writeln!(out, "{}", summary.headline(result))?;
         write!(out, "{}", details::finding_rows(result, &finished.judgement, 0))?;
         write!(out, "{}", summary.mirror_rows(result))?;
-        print_causes(plan, finished, result, budget, true, out)?;
+        print_causes((origin, plan, finished), result, budget, true, out)?;
         return Ok(write!(out, "{}", details::coverage(result, &finished.judgement, true))?);
     }
     write!(out, "{}", summary.opening(result))?;
     rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
     write!(out, "{}", summary.why(result))?;
-    rerun(FIXES, out, || Fixes::find(plan, finished, result, budget))?;
+    rerun(FIXES, out, || Fixes::find_in(origin, plan, finished, result, budget))?;
     Ok(write!(out, "{}", summary.closing(result))?)
 }
 
 /// Prints the causes and the fixes.
 pub(crate) fn print_causes(
-    plan: &Plan,
-    finished: &Finished,
+    (origin, plan, finished): (&dyn Origin, &Plan, &Finished),
     result: &mut RunResult,
     budget: Budget,
     verbose: bool,
@@ -64,7 +64,7 @@ pub(crate) fn print_causes(
 ) -> Result<(), Failure> {
     rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
     write!(out, "{}", details::cause_rows(result, verbose))?;
-    rerun(FIXES, out, || Fixes::find(plan, finished, result, budget))?;
+    rerun(FIXES, out, || Fixes::find_in(origin, plan, finished, result, budget))?;
     Ok(write!(out, "{}", details::fix_rows(result, verbose))?)
 }
 
@@ -73,5 +73,11 @@ fn rerun<T>(message: &'static str, out: &mut impl Write, work: impl FnOnce() -> 
     out.flush()?;
     let spinner = ProgressBar::new_spinner().with_message(message).with_finish(ProgressFinish::AndClear);
     spinner.enable_steady_tick(Duration::from_millis(200));
-    Ok(work())
+
+    let counter = spinner.clone();
+    let count = move || {
+        counter.inc(1);
+        counter.set_message(format!("{message} ({})", counter.position()));
+    };
+    Ok(with_progress(count, work))
 }

@@ -15,6 +15,8 @@ use super::paint::painted;
 const MIN_WIDTH: usize = 40;
 /// Fewest cells in a row of a table. A line of the timeline has up to three.
 const MIN_COLUMNS: usize = 4;
+/// Parts of the commands that make a fix.
+const TOOL_MARKS: [&str; 4] = [".sh --bootstrap-server ", ".sh --zookeeper ", "  # on ", " echo '"];
 
 /// A writer that wraps lines at word boundaries. A wide table is wrapped within its cells. Plots and commands stay
 /// whole, so that they stay aligned and can be pasted. Control characters are escaped.
@@ -81,7 +83,8 @@ impl<W: Write> Wrapped<W> {
     }
 
     fn write_text(&mut self, text: &str) -> io::Result<()> {
-        let is_whole = text.contains('|') || text.contains(&self.program);
+        let is_command = text.contains(&self.program) || TOOL_MARKS.iter().any(|mark| text.contains(mark));
+        let is_whole = text.contains('|') || is_command;
         let text = match self.width {
             Some(width) if !is_whole => wrapped(text, width),
             _ => text.into(),

@@ -16,6 +16,7 @@ use crate::result::answer::Status;
 use crate::result::effects::applications;
 use crate::result::marks::{self, Mark};
 use crate::result::stated::StatedLimit;
+use crate::result::steps;
 use crate::result::{Finding, RunResult};
 use crate::story::Outline;
 use crate::text::details;
@@ -116,14 +117,18 @@ impl Header {
         let row = |label, items| Row { label, collapsed: false, items };
         let clients = applications::entries(&result.impact, true).into_iter().map(|lines| plain(lines.join("; ")));
 
-        let rows = [
+        let fixes = steps::rows(result, details::fixes(result, false), true);
+        let fixes = fixes.into_iter().map(|(label, lines)| row(label, lines.into_iter().map(plain).collect()));
+
+        let findings = [
             row("Exception", hosted::stack_trace(results).into_iter().map(plain).collect()),
             row("Code", result.code.iter().flat_map(Code::lines).map(plain).collect()),
             row("Invariant", violations.iter().take(1).map(invariant).collect()),
             row("Impact", result.findings().iter().map(effect).collect()),
             row("Limits", StatedLimit::all(result).iter().map(|limit| plain(limit.text())).collect()),
             row("Cause", result.causes.iter().map(cause).collect()),
-            row("Fix", details::fixes(result, false).into_iter().map(plain).collect()),
+        ];
+        let coverage = [
             row("Reruns", result.rerun_notes.iter().cloned().map(plain).collect()),
             Row { collapsed: clients.len() > applications::MAX_CLIENTS, ..row("Clients", clients.collect()) },
             row("Not checked", applications::not_checked(&result.impact).map(plain).collect()),
@@ -141,7 +146,7 @@ impl Header {
             harm: Harm::of(result),
             scenes: Vec::new(),
             outline: Arc::new(Outline::new(plan, finished, result, timeline)),
-            rows: rows.into_iter().filter(|row| !row.items.is_empty()).collect(),
+            rows: findings.into_iter().chain(fixes).chain(coverage).filter(|row| !row.items.is_empty()).collect(),
         }
     }
 }

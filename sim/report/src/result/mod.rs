@@ -25,6 +25,7 @@ pub mod outcome;
 mod outside;
 pub mod scorecard;
 pub mod stated;
+pub mod steps;
 mod verdict;
 
 use std::cmp::Reverse;
@@ -121,6 +122,8 @@ pub struct RunResult {
     class: Option<Classification>,
     /// The line under `Fix` in the first block, once the adviser has run.
     pub(crate) first_fix: Option<String>,
+    /// The instructions of the tested fixes, by the text of each.
+    steps: std::collections::BTreeMap<String, steps::Steps>,
     /// The denied findings, which the scenario checks as expectations.
     pub(crate) denied: Vec<StatedLimit>,
     /// The symptom that the first missed expectation limits.
@@ -251,6 +254,7 @@ impl RunResult {
             bug_harms: Vec::new(),
             class: None,
             first_fix: None,
+            steps: std::collections::BTreeMap::new(),
             denied: Vec::new(),
             unexpected: None,
             misses_outside: false,

@@ -15,12 +15,13 @@ use faultline_scenario::expect::Severity;
 use faultline_types::guest::{CLIENTS_FINISH, INVARIANT_PREFIX, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY};
 
 use crate::hosted::{self, Code};
-use crate::result::RunResult;
 use crate::result::answer::Status;
+use crate::result::causes::as_advice;
 use crate::result::class::{self, Classification};
 use crate::result::effects::{applications, steps, violations};
 use crate::result::marks::shown_headline;
 use crate::result::stated::StatedLimit;
+use crate::result::{self, RunResult};
 
 /// Maximum number of invariants to name.
 const MAX_NAMED: usize = 4;
@@ -105,7 +106,9 @@ pub fn cause_rows(result: &RunResult, verbose: bool) -> String {
 pub fn fix_rows(result: &RunResult, verbose: bool) -> String {
     let mut out = String::new();
     rows(&mut out, "Class", class::of(result).map(Classification::text));
-    rows(&mut out, "Fix", fixes(result, verbose));
+    for (label, lines) in result::steps::rows(result, fixes(result, verbose), true) {
+        rows(&mut out, label, lines);
+    }
     rows(&mut out, "Reruns", result.rerun_notes.iter().cloned());
     out
 }
@@ -141,7 +144,13 @@ pub(crate) fn remedies<'a>(tested: &[String], causes: impl IntoIterator<Item = &
             lines.push(advice.clone());
         }
     }
+    lines.retain(|line| !repeats(line, tested));
     lines
+}
+
+/// Returns whether a line is untested advice with which a tested fix begins.
+pub(crate) fn repeats(line: &str, tested: &[String]) -> bool {
+    line.strip_prefix(&as_advice("")).is_some_and(|advice| tested.iter().any(|fix| fix.starts_with(advice)))
 }
 
 fn shown_causes(result: &RunResult, verbose: bool) -> Vec<&Cause> {

@@ -1,4 +1,4 @@
-//! Applies a change to the plan of a run.
+//! Applies a change to the plan of a run, as an operator would make it.
 
 use std::sync::Arc;
 
@@ -8,33 +8,31 @@ use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::yaml::phrase;
 
-use super::setting::Change;
-use super::{Edit, Instructions, Origin, cluster, sizes};
+use super::setting::{Change, Setting};
+use super::transition::{Transition, is_of_one_topic};
+use super::{Instructions, Origin, cluster, instructions, sizes};
 
-/// Returns the edits and commands that make a change.
+/// Returns the edits and commands that make a change; none if it is invalid.
 pub(super) fn instructions(origin: &dyn Origin, scenario: &Scenario, change: &Change) -> Instructions {
-    let mut instructions = cluster::instructions(origin, scenario, &change.layout).unwrap_or_default();
-    instructions.edits.extend(change.settings.iter().map(|setting| Edit::note(setting.phrase.clone())));
-    instructions
+    match configured(origin, scenario, change) {
+        Some((_, transitions)) => instructions::of_run(origin, scenario, change, &transitions),
+        None => Instructions::default(),
+    }
 }
 
-/// Returns the plan with a change; `None` if the result is invalid.
-pub(super) fn changed(_origin: &dyn Origin, plan: &Plan, change: &Change) -> Option<Result<Plan, Untested>> {
-    let pairs: Vec<_> = change.settings.iter().map(|setting| (&setting.key, &setting.value)).collect();
-    let configured = plan.scenario.with_settings(&pairs).ok();
+/// Returns the plan with a change; `None` if the result is invalid, or if the instructions would change nothing.
+pub(super) fn changed(origin: &dyn Origin, plan: &Plan, change: &Change) -> Option<Result<Plan, Untested>> {
+    let (mut scenario, transitions) = configured(origin, &plan.scenario, change)?;
+    if change.is_of_configuration() && instructions::of_run(origin, &plan.scenario, change, &transitions).is_empty() {
+        return None;
+    }
 
     // A generated fault may take its length from a timeout. A change must not get credit for a milder fault.
     let gives_schedule = |scenario: &Scenario| Schedule::draw(scenario, plan.seeds.faults) == plan.schedule;
-    if gives_schedule(&plan.scenario) && configured.as_ref().is_some_and(|changed| !gives_schedule(changed)) {
+    let has_other_faults = |changed: Scenario| gives_schedule(&plan.scenario) && !gives_schedule(&changed);
+    if with_settings(&plan.scenario, change).is_some_and(has_other_faults) {
         return Some(Err(Untested::OtherFaults));
     }
-
-    let mut scenario = match configured {
-        configured if change.layout.is_empty() => configured?,
-        Some(configured) => cluster::with_layout(&configured, &change.layout)?,
-        // Before Kafka 3.7, a higher min ISR is valid only once the replicas exist.
-        None => cluster::with_layout(&plan.scenario, &change.layout)?.with_settings(&pairs).ok()?,
-    };
 
     let mut schedule = change.sequence.as_ref().map_or(&plan.schedule, |sequence| &sequence.schedule).clone();
     if let Some(action) = &change.action {
@@ -49,4 +47,37 @@ pub(super) fn changed(_origin: &dyn Origin, plan: &Plan, change: &Change) -> Opt
         cluster::follow_sites(&mut schedule, &plan.scenario, &scenario);
     }
     Some(Ok(Plan { scenario: Arc::new(scenario), seeds: plan.seeds, schedule }))
+}
+
+/// Returns the scenario with the new settings, replicas and servers, and the transition of each of its clusters. `None`
+/// if the result is invalid.
+pub(super) fn configured<'a>(
+    origin: &dyn Origin,
+    scenario: &Scenario,
+    change: &'a Change,
+) -> Option<(Scenario, Vec<Transition<'a>>)> {
+    let with_own = with_settings(scenario, change);
+    let mut transitions = Vec::new();
+    let repaired = with_own.as_ref().unwrap_or(scenario).try_in_each_cluster(|one| {
+        let transition = Transition::new(origin, scenario.seen_from(one.cluster_id), one, change)?;
+        one.clone_from(&transition.after.scenario);
+        transitions.push(transition);
+        Ok::<(), String>(())
+    });
+
+    let repaired = repaired.ok()?;
+    let changed = match with_own {
+        Some(changed) if transitions.iter().all(|transition| transition.repairs.is_empty()) => changed,
+        // That validates it.
+        Some(_) => with_settings(&repaired, &Change::default())?,
+        // Before Kafka 3.7, a higher min ISR is valid only once the replicas exist.
+        None => with_settings(&repaired, change)?,
+    };
+    Some((changed, transitions))
+}
+
+/// Applies the settings that concern no single topic, and validates the result.
+fn with_settings(scenario: &Scenario, change: &Change) -> Option<Scenario> {
+    let own = change.settings.iter().filter(|setting| !is_of_one_topic(setting, scenario));
+    scenario.with_settings(&Vec::from_iter(own.map(|Setting { key, value, .. }| (key, value)))).ok()
 }

@@ -10,11 +10,9 @@ use faultline_scenario::census::Census;
 use faultline_scenario::fault::{Fault, HostSelector};
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::id::{FaultId, HostId, Topic};
-use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::time::Span;
 
 use super::setting::{Change, Property, Setting, Settings};
-use super::{Instructions, Origin, instructions};
 use crate::change::{self, ASSIGNMENT, BOOTSTRAP, FACTOR, ZOOKEEPER_CONNECT, producer_option};
 use crate::failure::Kind;
 use crate::layout::{Layout, voters};
@@ -22,7 +20,7 @@ use crate::subject::Subject;
 use crate::{Goal, remedies, servers};
 
 /// Returns the goal that a run's cluster is repaired for. A cluster in one site was not built to survive its loss.
-fn goal(cluster: &Scenario) -> Goal {
+pub(super) fn goal(cluster: &Scenario) -> Goal {
     let mut survive = vec![Kind::BrokerKilled];
     if Layout::of(cluster).sites.len() > 1 {
         survive.push(Kind::SiteLost);
@@ -48,7 +46,7 @@ pub(super) fn changes(cause: CauseId, settings: &Settings<'_>, max_outage: Span)
         for part in remedy {
             match as_settings(&part, settings) {
                 Some(own) => {
-                    let risk = risk(&part, cause, cluster);
+                    let risk = part.trade_off(cluster);
                     change.settings.extend(own.into_iter().map(|setting| setting.with_risk(risk.clone())));
                 }
                 None => change.layout.push(part),
@@ -61,36 +59,6 @@ pub(super) fn changes(cause: CauseId, settings: &Settings<'_>, max_outage: Span)
         }
     }
     alternatives
-}
-
-/// Returns the price of a change that a rerun of one schedule may not show.
-fn risk(change: &change::Change, cause: CauseId, cluster: &Scenario) -> Option<String> {
-    use change::Change::{Setting, TopicSetting};
-
-    let raises_min_isr = cause == CauseId::SingleInSyncReplica
-        && matches!(change, Setting { key: MIN_ISR, .. } | TopicSetting { key: MIN_ISR, .. });
-    if raises_min_isr && Census::of(cluster).topics.iter().any(|topic| topic.replication_factor == 2) {
-        let risk =
-            "availability: with 2 replicas, every broker restart then stops acks=all writes, so add a third first";
-        return Some(risk.to_owned());
-    }
-    change.trade_off(cluster)
-}
-
-/// Returns the scenario with changes that no setting expresses. `None` if the result is invalid.
-pub(super) fn with_layout(scenario: &Scenario, changes: &[change::Change]) -> Option<Scenario> {
-    Some(subject(scenario).with(changes, &goal(scenario)).ok()?.scenario)
-}
-
-/// Returns the instructions for changes that no setting expresses. `None` if the result is invalid.
-pub(super) fn instructions(
-    origin: &dyn Origin,
-    scenario: &Scenario,
-    changes: &[change::Change],
-) -> Option<Instructions> {
-    let before = subject(scenario);
-    let after = before.with(changes, &goal(scenario)).ok()?;
-    Some(instructions::of((&before.scenario, &before.census), (&after.scenario, &after.census), changes, origin))
 }
 
 /// A kind of server.

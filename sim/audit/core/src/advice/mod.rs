@@ -1,10 +1,13 @@
 //! The adviser: the fixes for a run that did not pass.
 //!
 //! `goal` says which figures must fall.
-//! `candidates` proposes changes for each cause. Those of the cluster are the [audit](crate)'s own repairs.
-//! `search` reruns them, and a fix is a change that helped with several seeds.
-//! `class` says whose fault a failed command is, from the servers that `tolerance` counts and the reruns of
-//! `experiments`, which try each `single` setting before they excuse the cluster.
+//! `candidates` proposes changes: for each cause, and then for the settings on the stalled path. Those of the cluster
+//! are the [audit](crate)'s own repairs.
+//! `transition` makes a change on the cluster that exists, and `instructions` writes the edits and commands for it.
+//! `search` gives each a `trial`, and `combine` joins those that fall short. `confirm` runs a change that helps with
+//! other seeds and in the `everyday` failures, and `ranking` orders the fixes.
+//! `class` says whose fault a failed command is, from the results of the search, the servers that `tolerance` counts,
+//! and the reruns of `experiments`.
 //! `remainder` does all that for a limit that is missed next to a violation by a known bug.
 
 mod action;
@@ -12,20 +15,29 @@ mod apply;
 pub(crate) mod candidates;
 mod class;
 mod cluster;
+mod combine;
+mod confirm;
 pub mod everyday;
 mod experiments;
 mod figure;
 mod fix;
 mod goal;
 pub mod instructions;
+pub mod maintenance;
+pub mod real_clients;
+mod ranking;
 mod remainder;
+mod replicas;
 mod search;
 mod sequence;
 mod setting;
-mod single;
 mod sizes;
+mod target;
+pub mod tested;
 mod throughput;
 mod tolerance;
+mod trial;
+mod transition;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,26 +51,28 @@ use faultline_report::rerun::harms::{self, BugHarm};
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, Status};
 use faultline_report::result::causes::as_advice;
 use faultline_report::result::class::{self as stored_class, Classification};
+use faultline_report::result::steps::{self, Steps};
 use faultline_report::result::{RunResult, set_first_fix};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use serde_json::{Value, json};
 
 pub use self::cluster::{Server, with_server};
+use self::confirm::Rejection;
 use self::figure::Figure;
 use self::fix::Fix;
-pub use self::instructions::{Edit, Instructions, NoFiles, Origin};
+pub use self::fix::sentence;
+pub use self::instructions::{Edit, Instructions, NoFiles, Origin, mirror_properties};
 use self::search::search;
 use self::setting::instruction;
-pub use self::setting::mirror_properties;
 
 /// The result of the search for fixes. The default is that of a report without reruns.
 #[derive(Debug, Default)]
 pub struct Fixes {
     found: Vec<Fix>,
     reruns: u32,
-    /// Number of changes that helped with the run's own seed only.
-    lucky: u64,
+    /// The reason for each change that helped with the run's own seed, but is no fix.
+    rejected: Vec<Rejection>,
     /// The edits of the changes that were not rerun.
     untested: Vec<(Untested, BTreeSet<String>)>,
     /// The class of a run that fails its command.
@@ -116,7 +130,7 @@ impl Fixes {
     fn yield_to(&self, harm: &BugHarm, result: &RunResult) -> bool {
         let Some(first) = self.found.first() else { return harm.passes };
         if stored_class::is_needed(result) {
-            return harm.passes && (harm.has_upgrade() || !first.unmet.is_empty());
+            return harm.passes && (harm.has_upgrade() || !first.unmet.is_empty() || first.is_harmful());
         }
 
         let rank = |figure| Figure::ALL.iter().position(|other| Some(*other) == figure).unwrap_or(Figure::ALL.len());
@@ -133,6 +147,8 @@ impl Fixes {
         if result.status() == Status::Pass {
             return Self::default();
         }
+        tested::advise_on_mirrors(&plan.scenario, result);
+
         // An untested remedy for a stall would read as the fix for the violation.
         if is_hosted(&plan.scenario) && finished.judgement.violations().next().is_some() {
             return Self::default();
@@ -168,6 +184,10 @@ impl Fixes {
         };
         set_first_fix(result, first);
         result.fixes = fixes.found.iter().map(Fix::text).collect();
+        for fix in &fixes.found {
+            let steps = Steps { brief: fix.instructions.rows(false), complete: fix.instructions.rows(true) };
+            steps::set(result, [fix.brief(), fix.text()], &steps);
+        }
         result.rerun_notes = fixes.notes();
         fixes
     }
@@ -186,11 +206,14 @@ impl Fixes {
     /// Reports a search without a result, and the changes that stayed untested.
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
-        if self.reruns > 0 && self.found.is_empty() && self.lucky == 0 {
+        if self.reruns > 0 && self.found.is_empty() && self.rejected.is_empty() {
             notes.push(format!("No change of settings helped in {}.", many(self.reruns.into(), "rerun")));
         }
-        if self.lucky > 0 {
-            notes.push(format!("{} helped with this seed, but not with others.", many(self.lucky, "change")));
+        for (why, effect) in [(Rejection::Luck, "not with others"), (Rejection::Regression, "made others fail")] {
+            let count = self.rejected.iter().filter(|other| **other == why).count() as u64;
+            if count > 0 {
+                notes.push(format!("{} helped with this seed, but {effect}.", many(count, "change")));
+            }
         }
 
         let unconfirmed = self.found.iter().filter(|fix| fix.other_seeds == 0).count() as u64;
@@ -261,6 +284,14 @@ pub fn complete_in(
 
 /// Gives each cause without advice its first candidate change, for a run that cannot be repeated with other settings.
 pub fn suggest(scenario: &Scenario, result: &mut RunResult) {
+    // A replay file does not name the libraries of its clients.
+    if scenario.applications.is_some() {
+        let stall = result.impact.write_outage();
+        for cause in result.causes.iter_mut().filter(|cause| cause.fix.is_none()) {
+            cause.fix = real_clients::RealClients::default().advice(cause, stall);
+        }
+    }
+
     for figure in Figure::ALL {
         let needs_advice = |cause: &Cause| cause.fix.is_none() && Figure::measuring(cause.explains) == Some(figure);
         if !result.causes.iter().any(needs_advice) {

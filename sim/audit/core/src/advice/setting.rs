@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::Scenario;
-use faultline_scenario::advice::native_setting;
 use faultline_scenario::node_options::readers;
 use faultline_types::id::Topic;
 use faultline_types::kafka::bootstrap::BOOTSTRAP_BROKERS;
-use faultline_types::kafka::connect::{MirrorMode, Reader};
-use faultline_types::kafka::profile::ClientProfile;
 
 use super::action::{self, Action};
+use super::instructions::{libraries_of, mirror_properties, spelled};
 use super::sequence::Sequence;
 use super::sizes;
+use super::target::Client;
+use super::transition::created_with;
 
 /// One `--set` argument.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -217,19 +217,16 @@ impl Settings<'_> {
     fn phrase(&self, property: Property, value: &str) -> String {
         let Scenario { workload, cluster, .. } = &self.scenario;
         match property {
-            Property::Server(name) => format!("{name}={value} on the {}", readers(&cluster.kafka, name)),
+            Property::Server(name) => match created_with(name) {
+                // The property counts only when the topic is created.
+                Some(topic) => format!("a replication factor of {value} on topic {topic}"),
+                None => format!("{name}={value} on the {}", readers(&cluster.kafka, name)),
+            },
             // Only scenarios have that key. Clients list the brokers.
             Property::Producer(BOOTSTRAP_BROKERS) => "bootstrap.servers to all brokers in the producers".to_owned(),
             Property::Consumer(BOOTSTRAP_BROKERS) => "bootstrap.servers to all brokers in the consumers".to_owned(),
-            Property::Producer(name) => {
-                let own = workload.producers.iter().map(|entry| entry.config.client);
-                let clients = own.chain(workload.transforms().map(|transform| transform.producer.client));
-                format!("{} in the producers", spelled(clients, name, value))
-            }
-            Property::Consumer(name) => {
-                let clients = workload.consumers.iter().map(|entry| entry.config.client);
-                format!("{} in the consumers", spelled(clients, name, value))
-            }
+            Property::Producer(name) => for_libraries(Client::Producer, &self.scenario, name, value),
+            Property::Consumer(name) => for_libraries(Client::Consumer, &self.scenario, name, value),
             Property::Application(name) => format!("{name}={value} in the application"),
             Property::Override(topic, name) => format!("{name}={value} on topic {}", workload.topic_name(topic)),
             Property::Factor(_) if workload.named_topics.is_empty() => {
@@ -242,35 +239,11 @@ impl Settings<'_> {
     }
 }
 
-/// Spells an option of MirrorMaker as `mm2.properties` takes it for each flow. Without the prefix of a cluster or flow,
-/// the option of a client has no effect there. A Connect cluster has no such file, and its options need no prefix.
-pub fn mirror_properties(scenario: &Scenario, name: &str, value: &str) -> String {
-    if scenario.mirrors.iter().any(|mirror| mirror.config.connect.deployment_mode == MirrorMode::Connect) {
-        let owner = match Reader::of(name) {
-            Some(Reader::Worker | Reader::Producer) => "the Connect workers",
-            _ if name.starts_with("sync.group.") || name.starts_with("emit.checkpoints.") => "the checkpoint connector",
-            _ => "the source connector",
-        };
-        return format!("{name}={value} in the configuration of {owner}");
-    }
-
-    let mut lines = BTreeSet::new();
-    for mirror in &scenario.mirrors {
-        let [from, to] = [mirror.from, mirror.to].map(|id| scenario.name_of_cluster(id).unwrap_or_default());
-        lines.insert(match Reader::of(name) {
-            Some(Reader::Consumer) => format!("{from}.{name}={value}"),
-            Some(Reader::Connector) => format!("{from}->{to}.{name}={value}"),
-            // A flow's producers and its workers' group belong to its target.
-            _ => format!("{to}.{name}={value}"),
-        });
-    }
-    format!("{} in mm2.properties", Vec::from_iter(lines).join(" and "))
-}
-
 /// Spells a client's option for each library in use.
-fn spelled(clients: impl Iterator<Item = ClientProfile>, name: &str, value: &str) -> String {
-    let lines: BTreeSet<String> = clients.map(|client| native_setting(client, name, value)).collect();
-    if lines.is_empty() { format!("{name}={value}") } else { Vec::from_iter(lines).join(" or ") }
+fn for_libraries(client: Client, cluster: &Scenario, name: &str, value: &str) -> String {
+    let lines = BTreeSet::from_iter(libraries_of(client, cluster).into_iter().map(|it| spelled(it, name, value)));
+    let setting = if lines.is_empty() { format!("{name}={value}") } else { Vec::from_iter(lines).join(" or ") };
+    format!("{setting} in the {}s", client.word())
 }
 
 /// Joins settings. Of those with one key, the last counts.

@@ -28,7 +28,7 @@ impl Files {
     pub fn new(files: &[(String, String)], censuses: &[Census]) -> Self {
         let mut seen = BTreeSet::new();
         let distinct = files.iter().filter(|(name, _)| seen.insert(name));
-        let inputs = distinct.map(|(name, text)| input_file(name, text, censuses)).collect();
+        let inputs = distinct.map(|(name, text)| input_file(name, text)).collect();
         Self { inputs, censuses: censuses.to_vec(), overrides: Vec::new() }
     }
 
@@ -39,19 +39,17 @@ impl Files {
     }
 }
 
-fn input_file(name: &str, text: &str, censuses: &[Census]) -> InputFile {
+fn input_file(name: &str, text: &str) -> InputFile {
     let kind = import::kind(name, text).map(kind);
     let is_client = kind == Some(Kind::Client);
     InputFile {
         name: name.to_owned(),
         text: text.to_owned(),
         kind,
-        // With several clusters, a file's name does not say which of them it configures.
-        cluster: (censuses.len() <= 1).then_some(ClusterId(0)),
         is_yaml: import::is_yaml(name),
         is_terraform: import::is_terraform(name),
         is_producer: is_client && import::configures_producer(name, text),
-        is_consumer: is_client && !import::configures_producer(name, text),
+        is_consumer: is_client && import::configures_consumer(name, text),
     }
 }
 

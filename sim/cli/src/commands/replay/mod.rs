@@ -10,6 +10,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 use clap::Args;
+use faultline_audit_core::advice::NoFiles;
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_hosted::with_kafka_log;
 use faultline_record::player::{self, Divergence, Verdict};
@@ -119,7 +120,14 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
             if let Some((finished, report)) = &mut report {
                 let plan = file.plan();
                 let summary = Summary::new(&plan, finished, &report.timeline);
-                reruns::print_verdict(&summary, (&plan, finished), &mut report.result, budget, false, &mut out)?;
+                reruns::print_verdict(
+                    &summary,
+                    (&NoFiles, &plan, finished),
+                    &mut report.result,
+                    budget,
+                    false,
+                    &mut out,
+                )?;
                 writeln!(out)?;
             }
             write!(out, "{}{}", header(&file), result(&comparison, report.as_ref().map(|(_, report)| &report.result)))?;

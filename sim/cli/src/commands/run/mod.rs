@@ -52,12 +52,11 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
     let mut scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks, invocation)?;
     let knows_coordinators = chosen.censuses.iter().any(coordinators::are_placed);
     let mut check = Vec::new();
-    let checked = maintenance::check(args, live, gates, &scenario, &mut chosen, &mut check, invocation)?;
     // A missed limit comes before the check, and only the run tells whether there is one.
-    if args.flags.output.format == Format::Json || !maintenance::has_limits(invocation) || unanswered.is_some() {
-        out.write_all(&std::mem::take(&mut check))?;
-        out.flush()?;
-    }
+    let is_first =
+        args.flags.output.format == Format::Json || !maintenance::has_limits(invocation) || unanswered.is_some();
+    let target: &mut dyn Write = if is_first { &mut out } else { &mut check };
+    let checked = maintenance::check(args, live, gates, &scenario, &mut chosen, target, invocation)?;
     if let Some(exit) = checked.filter(|_| !maintenance::needs_run(&args.flags, invocation)) {
         return Ok(exit);
     }
@@ -91,9 +90,10 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         out.write_all(&notes)?;
         return determinism::check(&plan, &args.flags, &mut out);
     }
+    let origin = args.cluster.origin(named, &chosen.censuses, invocation)?;
     let ended = match args.flags.output.format {
         Format::Text => print::print_text(
-            &plan,
+            (&origin, &plan),
             &RepeatCommand::run(&chosen.words, invocation),
             Context { check: &String::from_utf8_lossy(&check), notes: &String::from_utf8_lossy(&notes) },
             &args.flags,
@@ -101,7 +101,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
             &mut out,
             invocation,
         )?,
-        Format::Json => print::print_json(&plan, &args.flags, gates, out, invocation)?,
+        Format::Json => print::print_json((&origin, &plan), &args.flags, gates, out, invocation)?,
     };
     let Some(Ended { exit, finished, result }) = ended else { return Ok(Exit::Internal) };
     let exit = checked.filter(|_| exit == Exit::Clean).unwrap_or(exit);

@@ -4,7 +4,7 @@ use std::io::Write;
 use std::ops::ControlFlow;
 
 use clap::Args;
-use faultline_audit_core::advice::complete;
+use faultline_audit_core::advice::{Origin, complete_in};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Tee;
 use faultline_hosted::with_kafka_log;
@@ -72,7 +72,7 @@ pub(super) struct Context<'a> {
 /// # Errors
 /// The output cannot be written.
 pub(super) fn print_text(
-    plan: &Plan,
+    (origin, plan): (&dyn Origin, &Plan),
     again: &RepeatCommand,
     Context { check, notes }: Context<'_>,
     flags: &RunFlags,
@@ -101,7 +101,7 @@ pub(super) fn print_text(
     }
     if !quiet || report.result.status() != Status::Pass {
         let summary = Summary::new(plan, &finished, &report.timeline);
-        reruns::print_verdict(&summary, (plan, &finished), &mut report.result, budget, verbose, out)?;
+        reruns::print_verdict(&summary, (origin, plan, &finished), &mut report.result, budget, verbose, out)?;
         let mut refusal = String::new();
         details::rows(&mut refusal, "Bugs", allowance.as_ref().and_then(Allowance::refusal).map(str::to_owned));
         write!(out, "{refusal}")?;
@@ -153,7 +153,7 @@ pub(super) fn print_text(
 /// # Errors
 /// The output cannot be written.
 pub(super) fn print_json(
-    plan: &Plan,
+    (origin, plan): (&dyn Origin, &Plan),
     flags: &RunFlags,
     gates: &Gates,
     out: impl Write,
@@ -194,7 +194,7 @@ pub(super) fn print_json(
         let line = json!({"type": "known_bugs", "allowed": allowance.bugs(), "not_allowed": allowance.refusal()});
         write_now(&mut lines, &[line]);
     }
-    write_now(&mut lines, &complete(plan, &finished, result, budget).json());
+    write_now(&mut lines, &complete_in(origin, plan, &finished, result, budget).json());
     if let Some(others) =
         OtherSeeds::run(plan, &finished, result, [flags.seed, flags.start_up_seed], budget, invocation)
     {

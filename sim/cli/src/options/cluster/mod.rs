@@ -3,6 +3,7 @@
 mod choose;
 mod files;
 mod live;
+mod origin;
 mod paths;
 mod reassignment;
 mod topics;

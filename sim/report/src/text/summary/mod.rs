@@ -392,7 +392,10 @@ impl<'a> Summary<'a> {
             tested => result.first_fix.clone().or(tested),
         };
         rows(&mut out, "Class", class::of(result).map(Classification::text));
-        rows(&mut out, "Fix", fix.into_iter().chain(of_violation));
+        let of_violation = of_violation.filter(|advice| !details::repeats(advice, fix.as_slice()));
+        for (label, lines) in crate::result::steps::rows(result, fix.into_iter().chain(of_violation), false) {
+            rows(&mut out, label, lines);
+        }
         rows(&mut out, "Code", result.code.iter().flat_map(Code::lines));
         out + &applications::text(&result.impact, false)
     }

@@ -129,8 +129,7 @@ impl Draft<'_> {
         }
 
         // A scenario's topics and steps have options of the same names.
-        let scenario =
-            object.filter(|document| ["base", "topology", "workload"].iter().any(|key| document.get(key).is_some()));
+        let scenario = object.filter(|_| self.is_scenario());
         let lines = scenario.map_or(self.numbers(), |scenario| self.extent(&scenario, &["cluster"]));
         let of_servers: Vec<usize> = lines.filter(|number| !creates_topic(self.line(*number))).collect();
         of_servers.into_iter().map(|number| self.assign(number..number + 1, &spellings(key), value)).sum()

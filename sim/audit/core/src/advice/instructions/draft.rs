@@ -25,15 +25,10 @@ pub(super) struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    /// Returns `None` for a file without configuration, such as a listing of topics.
-    pub(super) fn new(file: &'a InputFile, input: &'a dyn Origin) -> Option<Self> {
+    pub(super) fn new(file: &'a InputFile, input: &'a dyn Origin) -> Self {
         let InputFile { name, text: original, kind, .. } = file;
-        let kind = *kind;
-        if kind == Some(Kind::MirrorMaker) || kind == Some(Kind::Topics) && !file.is_yaml {
-            return None;
-        }
         let line = |(number, text): (usize, &str)| Line { origin: Some(number), text: text.to_owned() };
-        Some(Self { name, kind, original, file, input, lines: (1..).zip(original.lines()).map(line).collect() })
+        Self { name, kind: *kind, original, file, input, lines: (1..).zip(original.lines()).map(line).collect() }
     }
 
     pub(super) fn text(&self) -> String {

@@ -1,6 +1,7 @@
 //! The addresses that the nodes' files advertise.
 
 use super::Kind;
+use crate::layout::voters;
 use crate::tools::Access;
 use faultline_scenario::Scenario;
 
@@ -36,6 +37,25 @@ impl Draft<'_> {
             })
         };
         entries(&list).filter_map(listener).collect()
+    }
+
+    /// Returns whether it is a property file that names the servers of this cluster, which is one of several.
+    pub(super) fn belongs_to(&self, cluster: &Scenario) -> bool {
+        let mut hosts = Vec::new();
+        if self.is_properties(Kind::Broker) {
+            let listeners = ["listeners", "advertised.listeners"].into_iter().flat_map(|key| self.listeners(key));
+            hosts.extend(listeners.map(|listener| listener.host));
+        } else if self.is_properties(Kind::Client) || self.is_properties(Kind::Ensemble) {
+            let is_list =
+                |key: &str| ["bootstrap.servers", "metadata.broker.list"].contains(&key) || key.starts_with("server.");
+            for (.., list) in self.properties().iter().filter(|(_, key, _)| is_list(key)) {
+                hosts.extend(entries(list).filter_map(|address| Some(address.split_once(':')?.0.to_owned())));
+            }
+        }
+
+        let servers = cluster.cluster.kafka.brokers.iter().map(|broker| broker.host);
+        let mut servers = servers.chain(voters(cluster).into_iter().map(|(_, host)| host));
+        servers.any(|host| hosts.iter().any(|name| name == cluster.topology.host_name(host)))
     }
 
     fn client_listeners(&self) -> Vec<Listener> {

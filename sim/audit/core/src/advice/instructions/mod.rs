@@ -6,11 +6,16 @@ mod clients;
 mod descriptions;
 mod draft;
 mod listeners;
+mod mirrors;
 mod nodes;
 mod origin;
 mod output;
 mod properties;
+mod releases;
+mod run;
+mod scenario_file;
 mod servers;
+mod supervisor;
 mod topics;
 mod yaml;
 
@@ -26,10 +31,15 @@ use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_types::id::{BrokerId, ClusterId};
 use faultline_types::kafka::dynamic_config::MIN_ISR;
 
+pub(super) use self::clients::libraries_of;
+pub(crate) use self::clients::spelled;
 use self::draft::Draft;
+pub use self::mirrors::mirror_properties;
 use self::nodes::NewNode;
 pub use self::origin::{ChartKeys, InputFile, Kind, NoFiles, Origin};
 pub use self::output::{Edit, Instructions};
+pub(super) use self::run::of_run;
+use super::target::Client;
 
 const FACTOR: &str = "replication.factor";
 const ASSIGNMENT: &str = "assignment";
@@ -66,10 +76,14 @@ struct Step {
 struct Writer<'a> {
     before: (&'a Scenario, &'a Census),
     after: (&'a Scenario, &'a Census),
+    origin: &'a dyn Origin,
     platform: Platform,
+    access: Access,
     tools: Tools,
     drafts: Vec<Draft<'a>>,
     steps: Vec<Step>,
+    /// The topics whose replicas must move.
+    moving: BTreeSet<&'a str>,
     /// The topics whose replicas should move, but for which no plan is safe.
     left_out: BTreeSet<&'a str>,
     out: Instructions,
@@ -83,98 +97,46 @@ pub fn of(
     changes: &[Change],
     origin: &dyn Origin,
 ) -> Instructions {
-    let (cluster, census) = before;
-    let drafts = drafts(origin, cluster.cluster_id);
-    let access = listeners::access(cluster, &drafts, None);
-
-    // A broker with replicas out of sync may be down, so the commands prefer another, and one with a known address.
-    let lagging: BTreeSet<_> =
-        census.topics.iter().flat_map(|topic| &topic.placement).flat_map(|partition| &partition.out_of_sync).collect();
-    let brokers = cluster.cluster.kafka.initial_brokers().map(|broker| broker.id);
-    let broker = brokers.min_by_key(|id| (lagging.contains(id), !access.brokers.contains_key(id)));
-    let platform = census.platform;
-    let tools = Tools::new(cluster, platform, &access, broker);
-
-    let unplannable = Unplannable::of(cluster, census);
-    let moving = changes.iter().flat_map(|change| moving_topics(change, before));
-    let (mut left_out, mut moving): (BTreeSet<&str>, _) = moving.partition(|topic| unplannable.reason(topic).is_some());
-    let mut out = Instructions { hazards: unplannable.explain(left_out.iter().copied()), ..Instructions::default() };
-
-    let unplannable = unplannable.with_new_constraints();
-    for change in changes {
-        if let Change::TopicSetting { topics, key: CONSTRAINTS, .. } = change {
-            let topics = topics.iter().map(String::as_str);
-            out.hazards.extend(unplannable.explain(topics.clone()));
-            for topic in topics {
-                if unplannable.reason(topic).is_some() {
-                    left_out.insert(topic);
-                } else {
-                    moving.insert(topic);
-                }
-            }
-        }
-    }
-
-    let mut writer = Writer { before, after, platform, tools, drafts, steps: Vec::new(), left_out, out };
-    let (mut voters, mut brokers) = (Vec::new(), Vec::new());
-    for change in changes {
-        match change {
-            Change::Setting { key, .. } if key.starts_with("supervisor.") => writer.note(change.text(cluster)),
-            Change::Setting { key, value } => writer.set(key, value),
-            Change::TopicSetting { key: ASSIGNMENT | CONSTRAINTS, .. } => {}
-            Change::TopicSetting { topics, key: FACTOR, value } => writer.set_declared_factor(topics, value),
-            Change::TopicSetting { topics, key, value } => writer.set_on_topics(topics, key, value),
-            Change::Racks => writer.set_racks(),
-            Change::Spread => writer.spread(),
-            Change::MoveVoter { from, host, site } => writer.move_voter(from, host, site),
-            Change::AddVoter { id, host, site } => voters.push(NewNode { id: *id, host, site }),
-            Change::AddBroker { id, host, site } => {
-                // A later change may spread the brokers.
-                let topology = &after.0.topology;
-                let site = topology.host(host).map_or(site.as_str(), |host| topology.site_name_of(host));
-                brokers.push(NewNode { id: *id, host, site });
-            }
-        }
-    }
-
-    // New nodes copy the edited files.
-    writer.add_voters(&voters);
-    for broker in &brokers {
-        writer.add_broker(broker);
-    }
-    writer.reassign(moving);
-    writer.finish(&access)
+    let mut writer = Writer::new(before, after, changes, origin);
+    writer.repair(changes);
+    writer.finish()
 }
 
 /// Returns the addresses that the files advertise.
 pub fn access(cluster: &Scenario, origin: &dyn Origin) -> Access {
-    listeners::access(cluster, &drafts(origin, cluster.cluster_id), None)
+    listeners::access(cluster, &drafts(origin, cluster), None)
 }
 
-fn drafts(origin: &dyn Origin, cluster: ClusterId) -> Vec<Draft<'_>> {
-    let own = origin.files().iter().filter(|file| file.cluster == Some(cluster));
-    own.filter_map(|file| Draft::new(file, origin)).collect()
+/// Returns the working copies of the files that configure a cluster.
+fn drafts<'a>(origin: &'a dyn Origin, cluster: &Scenario) -> Vec<Draft<'a>> {
+    let is_listing = |file: &InputFile| file.kind == Some(Kind::Topics) && !file.is_yaml;
+    let files = origin.files().iter().filter(|file| file.kind != Some(Kind::MirrorMaker) && !is_listing(file));
+    let mut drafts = Vec::from_iter(files.map(|file| Draft::new(file, origin)));
+    if origin.census(ClusterId(1)).is_some() {
+        drafts.retain(|draft| draft.belongs_to(cluster));
+    }
+    drafts
 }
 
 /// Returns the topics whose replicas a change may move.
-fn moving_topics<'a>(change: &'a Change, (cluster, census): (&Scenario, &'a Census)) -> Vec<&'a str> {
+fn moving_topics<'a>(change: &'a Change, before: (&Scenario, &'a Census)) -> Vec<&'a str> {
     match change {
         Change::TopicSetting { topics, key: FACTOR | ASSIGNMENT, .. } => topics.iter().map(String::as_str).collect(),
-        Change::Setting { key: "offsets.topic.replication.factor", .. } => vec!["__consumer_offsets"],
-        Change::Setting { key: "transaction.state.log.replication.factor", .. } => vec![TRANSACTION_STATE],
-        Change::Setting { key: FACTOR, .. } | Change::Racks | Change::Spread => {
-            if cluster.workload.named_topics.is_empty() {
-                vec!["your topics"]
-            } else {
-                census
-                    .topics
-                    .iter()
-                    .filter(|topic| topic.placement.is_empty())
-                    .map(|topic| topic.name.as_str())
-                    .collect()
-            }
-        }
+        Change::Setting { key, .. } => created_with(key, before),
+        // A run places such topics afresh, on the new servers too.
+        Change::Racks | Change::Spread | Change::AddBroker { .. } => created_with(FACTOR, before),
         _ => Vec::new(),
+    }
+}
+
+/// Returns the existing topics that a run would create with the replication factor `key`.
+fn created_with<'a>(key: &str, (cluster, census): (&Scenario, &'a Census)) -> Vec<&'a str> {
+    match key {
+        FACTOR if cluster.workload.named_topics.is_empty() => vec!["your topics"],
+        FACTOR => {
+            census.topics.iter().filter(|topic| topic.placement.is_empty()).map(|topic| topic.name.as_str()).collect()
+        }
+        _ => Vec::from_iter(super::transition::created_with(key)),
     }
 }
 
@@ -183,9 +145,101 @@ fn sibling(file: &str, name: &str) -> PathBuf {
 }
 
 impl<'a> Writer<'a> {
+    /// Creates a writer that knows for which topics of `changes` it can plan.
+    fn new(
+        before: (&'a Scenario, &'a Census),
+        after: (&'a Scenario, &'a Census),
+        changes: &'a [Change],
+        origin: &'a dyn Origin,
+    ) -> Self {
+        let (cluster, census) = before;
+        let drafts = drafts(origin, cluster);
+        let access = listeners::access(cluster, &drafts, None);
+
+        // A broker with replicas out of sync may be down, so the commands prefer another, and one with a known address.
+        let lagging: BTreeSet<_> = census
+            .topics
+            .iter()
+            .flat_map(|topic| &topic.placement)
+            .flat_map(|partition| &partition.out_of_sync)
+            .collect();
+        let brokers = cluster.cluster.kafka.initial_brokers().map(|broker| broker.id);
+        let broker = brokers.min_by_key(|id| (lagging.contains(id), !access.brokers.contains_key(id)));
+        let platform = census.platform;
+        let tools = Tools::new(cluster, platform, &access, broker);
+
+        let unplannable = Unplannable::of(cluster, census);
+        let moving = changes.iter().flat_map(|change| moving_topics(change, before));
+        let (mut left_out, mut moving): (BTreeSet<&str>, _) =
+            moving.partition(|topic| unplannable.reason(topic).is_some());
+        let mut out =
+            Instructions { hazards: unplannable.explain(left_out.iter().copied()), ..Instructions::default() };
+
+        let unplannable = unplannable.with_new_constraints();
+        for change in changes {
+            if let Change::TopicSetting { topics, key: CONSTRAINTS, .. } = change {
+                let topics = topics.iter().map(String::as_str);
+                out.hazards.extend(unplannable.explain(topics.clone()));
+                for topic in topics {
+                    if unplannable.reason(topic).is_some() {
+                        left_out.insert(topic);
+                    } else {
+                        moving.insert(topic);
+                    }
+                }
+            }
+        }
+        Self { before, after, origin, platform, access, tools, drafts, steps: Vec::new(), moving, left_out, out }
+    }
+
+    /// Makes the changes of the servers and topics, and plans the reassignment.
+    fn repair(&mut self, changes: &[Change]) {
+        let (cluster, after) = (self.before.0, self.after.0);
+        let (mut voters, mut brokers) = (Vec::new(), Vec::new());
+        for change in changes {
+            if let Some(need) = change.need(cluster) {
+                push_once(&mut self.out.needs, need);
+            }
+            match change {
+                Change::Setting { key, value } if key.starts_with("supervisor.") => {
+                    let timer = key.trim_start_matches("supervisor.brokers.");
+                    self.set_timer("brokers", timer, value, &change.text(cluster));
+                }
+                Change::Setting { key, value } => self.set(key, value),
+                Change::TopicSetting { key: ASSIGNMENT | CONSTRAINTS, .. } => {}
+                Change::TopicSetting { topics, key: FACTOR, value } => self.set_declared_factor(topics, value),
+                Change::TopicSetting { topics, key, value } => self.set_on_topics(topics, key, value),
+                Change::Racks => self.set_racks(),
+                Change::Spread => self.spread(),
+                Change::MoveVoter { from, host, site } => self.move_voter(from, host, site),
+                Change::AddVoter { id, host, site } => voters.push(NewNode { id: *id, host, site }),
+                Change::AddBroker { id, host, site } => {
+                    // A later change may spread the brokers.
+                    let topology = &after.topology;
+                    let site = topology.host(host).map_or(site.as_str(), |host| topology.site_name_of(host));
+                    brokers.push(NewNode { id: *id, host, site });
+                }
+            }
+        }
+
+        // New nodes copy the edited files.
+        self.add_voters(&voters);
+        for broker in &brokers {
+            self.add_broker(broker);
+        }
+        let moving = std::mem::take(&mut self.moving);
+        self.reassign(moving);
+    }
+
+    /// Sets a property, and moves the topics that were created with its old value.
+    fn set_with_topics(&mut self, key: &str, value: &str) {
+        self.moving.extend(created_with(key, self.before));
+        self.set(key, value);
+    }
+
     fn set(&mut self, key: &str, value: &str) {
         match (key, producer_option(key)) {
-            (_, Some(name)) => self.set_on_producers(name, value),
+            (_, Some(name)) => self.set_on_clients(Client::Producer, name, value),
             ("bootstrap.servers", _) => self.extend_bootstrap_lists(),
             (ZOOKEEPER_CONNECT, _) => self.extend_zookeeper_connect(),
             (FACTOR, _) => self.set_default_factor(value),
@@ -213,7 +267,10 @@ impl<'a> Writer<'a> {
     }
 
     fn note(&mut self, text: impl Into<String>) {
-        push_once(&mut self.out.edits, Edit::note(text.into()));
+        let cluster = self.before.0;
+        let owner =
+            if cluster.others.is_empty() { String::new() } else { format!("cluster {}, ", cluster.cluster_name) };
+        push_once(&mut self.out.edits, Edit::note(owner + &text.into()));
     }
 
     fn hazard(&mut self, text: impl Into<String>) {
@@ -224,15 +281,15 @@ impl<'a> Writer<'a> {
         push_once(&mut self.steps, Step { phase, apply, undo });
     }
 
-    fn finish(mut self, access: &Access) -> Instructions {
+    fn finish(mut self) -> Instructions {
         if !self.steps.is_empty() {
             if self.platform != Platform::SelfManaged {
                 self.hazard("Set BOOTSTRAP to a broker's address, and add --command-config if it needs TLS or SASL.");
-            } else if access.is_secured {
+            } else if self.access.is_secured {
                 self.hazard(format!(
                     "The commands read an administrator's TLS and SASL settings from {CLIENT_CONFIG}."
                 ));
-            } else if access.brokers.is_empty() {
+            } else if self.access.brokers.is_empty() {
                 self.hazard("The commands assume a plaintext listener on port 9092: check --bootstrap-server.");
             }
         }

@@ -72,6 +72,9 @@ impl Writer<'_> {
                  start, and later they can disagree about the majority."
         ));
         if !kafka.kraft_release().rules().upgrades_version {
+            self.out
+                .needs
+                .push("Kafka 4.1 or later, or a new cluster, to change the voters of a static quorum".to_owned());
             self.note(format!(
                 "the static quorum of Kafka {} cannot grow: upgrade to 4.1 or later and audit again for the \
                      commands, or migrate to a new cluster with these voters",
@@ -288,9 +291,9 @@ impl Writer<'_> {
         self.step(Phase::Nodes, apply, Vec::new());
     }
 
-    /// Files are often numbered from 1 and ids from 0, so a new id's name may be taken.
-    fn unused_name(&self, mut name: String) -> String {
-        while self.drafts.iter().any(|draft| Path::new(draft.name).ends_with(&name)) {
+    /// Returns a name that no input has. Files are often numbered from 1 and ids from 0, so a new id's may be taken.
+    pub(super) fn unused_name(&self, mut name: String) -> String {
+        while self.origin.files().iter().any(|file| Path::new(&file.name).ends_with(&name)) {
             name.insert_str(0, "new-");
         }
         name

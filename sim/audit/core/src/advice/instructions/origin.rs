@@ -58,8 +58,6 @@ pub struct InputFile {
     pub text: String,
     /// Its kind; `None` if no instruction concerns it.
     pub kind: Option<Kind>,
-    /// The cluster that it configures; `None` if that is unknown, or if there are several.
-    pub cluster: Option<ClusterId>,
     /// Whether it is YAML.
     pub is_yaml: bool,
     /// Whether it is Terraform.

@@ -3,8 +3,15 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use faultline_analysis::timeline::many;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
+
+use super::push_once;
+use crate::tools::write_file;
+
+/// Length of the longest plan that brief rows have, in bytes. That is about a dozen partitions.
+const MAX_BRIEF_PLAN: usize = 800;
 
 /// Everything that applies a change to a real cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -35,19 +42,48 @@ impl Instructions {
     }
 
     /// Returns the labelled rows that have lines, in the order in which to follow them. Only `is_complete` rows have
-    /// the warnings and the rollback.
+    /// the warnings, the rollback, long plans, and a line for each file.
     pub fn rows(&self, is_complete: bool) -> Vec<(&'static str, Vec<String>)> {
         let [run, roll_back] = Self::COMMAND_LABELS;
         let further = |lines: &[String]| if is_complete { lines.to_vec() } else { Vec::new() };
+        let edits = if is_complete { self.edits.clone() } else { folded(&self.edits) };
         let mut rows = vec![
             ("Needs", self.needs.clone()),
             ("Warning", further(&self.hazards)),
+            ("Plan", self.plan_lines(is_complete)),
             (run, self.commands.clone()),
-            ("Edit", self.edits.iter().map(ToString::to_string).collect()),
+            ("Edit", edits.iter().map(ToString::to_string).collect()),
             (roll_back, further(&self.rollback)),
         ];
         rows.retain(|(_, lines)| !lines.is_empty());
         rows
+    }
+
+    /// Returns the commands that write the plans.
+    fn plan_lines(&self, is_complete: bool) -> Vec<String> {
+        let is_read = |name: &str| self.commands.iter().any(|command| command.split(' ').any(|word| word == name));
+        let line = |(name, plan): &(String, String)| {
+            if is_complete || plan.len() <= MAX_BRIEF_PLAN {
+                return write_file(name, &plan.replace('\n', ""));
+            }
+            format!(
+                "{name} copies {}. With -v, this row has the command that writes it.",
+                many(self.moved_replicas, "replica")
+            )
+        };
+        self.plans.iter().filter(|(name, _)| is_complete || is_read(name)).map(line).collect()
+    }
+
+    /// Adds the instructions for another cluster.
+    pub(super) fn extend(&mut self, other: Self) {
+        self.edits.extend(other.edits);
+        self.commands.extend(other.commands);
+        self.rollback.splice(..0, other.rollback);
+        self.plans.extend(other.plans);
+        self.moved_replicas += other.moved_replicas;
+        for (own, more) in [(&mut self.hazards, other.hazards), (&mut self.needs, other.needs)] {
+            more.into_iter().for_each(|text| push_once(own, text));
+        }
     }
 
     /// Returns the fields `edits`, `commands`, `rollback`, `hazards`, `needs` and `plans`.
@@ -63,6 +99,33 @@ impl Instructions {
         ];
         fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
     }
+}
+
+/// Joins the edits that differ only in their file, and names those files as a shell would expand them.
+fn folded(edits: &[Edit]) -> Vec<Edit> {
+    let mut groups: Vec<(&Edit, Vec<&str>)> = Vec::new();
+    for edit in edits {
+        let is_same = |other: &Edit| other.file.is_some() && (other.line, &other.text) == (edit.line, &edit.text);
+        match groups.iter_mut().find(|(first, _)| is_same(first)).zip(edit.file.as_deref()) {
+            Some(((_, files), file)) => files.push(file),
+            None => groups.push((edit, Vec::from_iter(edit.file.as_deref()))),
+        }
+    }
+    groups.into_iter().map(|(first, files)| Edit { file: braced(&files), ..first.clone() }).collect()
+}
+
+/// Writes names with what they share only once: `broker-{1,2}.properties`.
+fn braced(names: &[&str]) -> Option<String> {
+    let [first, _, ..] = names else { return names.first().map(|only| (*only).to_owned()) };
+    let is_boundary = |c: char| !c.is_alphanumeric();
+    let prefixes = first.rmatch_indices(is_boundary).map(|(at, mark)| &first[..at + mark.len()]);
+    let prefix = prefixes.chain([""]).find(|prefix| names.iter().all(|name| name.starts_with(prefix)))?;
+
+    let rests = Vec::from_iter(names.iter().map(|name| &name[prefix.len()..]));
+    let suffixes = rests[0].match_indices(is_boundary).map(|(at, _)| &rests[0][at..]);
+    let suffix = suffixes.chain([""]).find(|suffix| rests.iter().all(|rest| rest.ends_with(suffix)))?;
+    let own = Vec::from_iter(rests.iter().map(|rest| &rest[..rest.len() - suffix.len()]));
+    Some(format!("{prefix}{{{}}}{suffix}", own.join(",")))
 }
 
 /// A line to replace or add.

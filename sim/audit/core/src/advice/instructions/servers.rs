@@ -12,6 +12,15 @@ use super::yaml::find;
 use super::{Phase, Writer, ZOOKEEPER_CONNECT};
 
 const ZONE_LABEL: &str = "topology.kubernetes.io/zone";
+/// The other defaults of topics, which can be changed while the brokers run (KIP-226).
+const LOG_DEFAULTS: [&str; 6] = [
+    "log.flush.interval.messages",
+    "log.message.timestamp.type",
+    "log.retention.bytes",
+    "log.retention.ms",
+    "log.segment.bytes",
+    "message.max.bytes",
+];
 /// A shell comment, so that the warning is copied with the command.
 const RESTART_WARNING: &str = "  # WARNING: can leave Kafka 4.0 and 4.1 unable to start (KAFKA-19497)";
 
@@ -30,7 +39,9 @@ impl Writer<'_> {
             Platform::SelfManaged => {
                 let has_files = self.set_in_chart(key, value).is_some() || self.set_in_files(key, value);
                 // Without files, the present value may be a dynamic one, which no edit would override.
-                let is_dynamic = is_topic_default(key) && !has_files && self.tools.has_dynamic_defaults();
+                let is_dynamic = (is_topic_default(key) || LOG_DEFAULTS.contains(&key))
+                    && !has_files
+                    && self.tools.has_dynamic_defaults();
                 if is_dynamic || self.is_stored(key) {
                     self.set_default(key, value);
                 }
@@ -60,7 +71,7 @@ impl Writer<'_> {
         let warning = if key == MIN_ISR && self.tools.default_min_isr_is_hazardous() { RESTART_WARNING } else { "" };
         let old = value_of(self.before.0, key);
         let command = |value: &str| self.tools.set_default(key, value) + warning;
-        let (apply, undo) = (command(value), old.as_deref().map(command));
+        let (apply, undo) = (command(value), old.as_deref().filter(|old| !old.is_empty()).map(command));
         self.step(Phase::of(key, old.as_deref(), value), vec![apply], Vec::from_iter(undo));
 
         if self.is_stored(key) {

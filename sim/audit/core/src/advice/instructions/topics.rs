@@ -140,12 +140,15 @@ impl Writer<'_> {
             return;
         }
 
-        for (commands, file) in [(&mut apply, PLAN), (&mut undo, ROLLBACK)] {
+        let cluster = self.before.0;
+        let owner = if cluster.others.is_empty() { String::new() } else { format!("{}-", cluster.cluster_name) };
+        let [plan, rollback] = [PLAN, ROLLBACK].map(|name| self.unused_name(format!("{owner}{name}")));
+        for (commands, file) in [(&mut apply, &plan), (&mut undo, &rollback)] {
             commands.extend([self.tools.reassign(file), self.tools.await_reassignment(file, forward.len())]);
         }
         self.step(Phase::Reassign, apply, undo);
-        let plans = [(PLAN, forward), (ROLLBACK, back)];
-        self.out.plans.extend(plans.map(|(file, moves)| (file.to_owned(), plan_with_observers(moves, "\n"))));
+        let plans = [(plan, forward), (rollback, back)];
+        self.out.plans.extend(plans.map(|(file, moves)| (file, plan_with_observers(moves, "\n"))));
 
         self.hazard(format!(
             "The reassignment ends only if its throttle, {} MB/s per broker, exceeds the moved partitions' write rate.",
