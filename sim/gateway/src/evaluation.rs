@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 pub use faultline_analysis::impact::served::{Finding, FindingKind};
 use faultline_audit_core::advice;
+use faultline_audit_core::advice::real_clients::RealClients;
 use faultline_record::record::Record;
 use faultline_report::json::session_verdict;
 use faultline_report::plan::Plan;
@@ -13,8 +14,9 @@ use faultline_report::rerun::Budget;
 use faultline_report::result::gates::Gates;
 use faultline_report::result::outcome::{Reporter, RunReport};
 use faultline_run::run::Finished;
-use faultline_run::run::live::Recording;
 use faultline_types::time::Instant;
+
+use crate::session::Recording;
 
 /// The result of a session.
 #[derive(Debug)]
@@ -25,6 +27,8 @@ pub struct Evaluation {
     pub report: RunReport,
     /// The content of its replay file.
     pub record: Record,
+    /// The libraries of its clients.
+    pub clients: RealClients,
 }
 
 /// A replay that differs from the live session, which is a bug in Faultline.
@@ -38,6 +42,7 @@ impl Evaluation {
     /// # Errors
     /// The replay diverged from the live run.
     pub fn of(recording: Recording, seed: u64, limits: &Gates) -> Result<Self, Diverged> {
+        let Recording { run: recording, clients } = recording;
         let plan = Plan { scenario: Arc::new(recording.scenario), seeds: seed.into(), schedule: recording.schedule };
         let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
         let mut checkpoints = Vec::new();
@@ -50,8 +55,9 @@ impl Evaluation {
         }
         let mut report = RunReport::new(reporter, &finished);
         report.result.apply(limits, &mut finished);
+        clients.advise(&mut report.result);
         advice::complete(&plan, &finished, &mut report.result, Budget::QUICK);
-        Ok(Self { record: plan.record(&finished, checkpoints), finished, report })
+        Ok(Self { record: plan.record(&finished, checkpoints), finished, report, clients })
     }
 
     /// Returns the verdict as the HTTP API does.

@@ -91,7 +91,7 @@ fn a_single_zookeeper_server_gets_two_more() {
     assert_audit(
         "--cluster|one-zookeeper",
         1,
-        &["Add a ZooKeeper server", "Add a ZooKeeper server", "zookeeper.connect"],
+        &["Fix", "a new host zk2.", "a new host zk3.", "zookeeper.connect", "Recommendation", "It adds 2 machines."],
     );
 }
 
@@ -223,4 +223,23 @@ fn zookeeper_mode_places_replicas_unevenly_on_unequal_racks() {
         1,
         &["differ in size", "3 of 4 replicas", "Add a broker in dc-b"],
     );
+}
+
+#[test]
+fn a_default_that_the_files_have_is_not_recommended() {
+    let directory = test_dir();
+    for id in 1..=3 {
+        let properties = format!(
+            "broker.id={id}\nlisteners=PLAINTEXT://kafka{id}:9092\nzookeeper.connect=zk1,zk2,zk3\n\
+             default.replication.factor=3\noffsets.topic.replication.factor=3\n"
+        );
+        std::fs::write(directory.path().join(format!("{id}.properties")), properties).unwrap();
+    }
+    let topics = "Topic: __consumer_offsets\tPartitionCount: 1\tReplicationFactor: 1\tConfigs:\n\
+                  \tTopic: __consumer_offsets\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n";
+    std::fs::write(directory.path().join("topics.txt"), topics).unwrap();
+
+    let arguments = format!("--kafka-version|3.6.2|--cluster|{}", directory.path().display());
+    let report = assert_misses_kill(&arguments, &["Raise the replication factor of __consumer_offsets to 3"]);
+    assert!(!report.contains("Set offsets.topic.replication.factor"), "{report}");
 }

@@ -2,6 +2,7 @@
 
 mod bug_search;
 mod comparisons;
+mod fixes;
 mod fuzz;
 mod own_cluster;
 mod resumption;

@@ -145,7 +145,8 @@ pub(crate) fn audit(source: &Source, goal: &Goal, updates: Updates<'_>) -> Resul
     report.recommend(&source.texts(), false, &pool).map_err(|error| error.to_string())?;
     let changes = report.changes();
     let plans: Vec<_> = report.plans().flat_map(|(_, plans)| plans).collect();
-    let fix =
-        (!changes.is_empty()).then(|| json!({"changes": changes, "scenario": report.recommended(), "plans": plans}));
+    let fix = (!changes.is_empty()).then(
+        || json!({"changes": changes, "rows": report.instructions(), "scenario": report.recommended(), "plans": plans}),
+    );
     Ok(json!({"page": render(&report), "headline": report.headline(), "fix": fix}))
 }

@@ -9,6 +9,7 @@ pub mod bindings;
 mod catalogue;
 mod edit;
 mod experiment;
+mod explain;
 mod figures;
 mod files;
 mod link;
@@ -39,7 +40,7 @@ enum Request {
     Run { experiment: Experiment, edit: Option<Edit> },
     Verdict { experiment: Experiment },
     Changes { before: Experiment, after: Experiment },
-    Explain { experiment: Experiment },
+    Explain { experiment: Experiment, source: Option<Source> },
     Search { experiment: Experiment, wanted: search::Wanted, budget: String, first_seed: u64 },
     Share { experiment: Experiment },
     ShareAudit { source: Source, goal: audit::Goal },
@@ -60,7 +61,7 @@ pub fn handle(request: &str, updates: Updates<'_>) -> Result<Value, String> {
         Request::Follow { link } => Ok(json!(link::decode(&link)?)),
         Request::Run { experiment, edit: None } => run::run(&experiment, updates),
         Request::Run { experiment, edit: Some(edit) } => run::run(&edit.apply(&experiment)?, updates),
-        Request::Explain { experiment } => run::explain(&experiment),
+        Request::Explain { experiment, source } => explain::explain(&experiment, source.as_ref()),
         Request::Verdict { experiment } => run::verdict(&experiment, updates),
         Request::Changes { before, after } => {
             Ok(json!(figures::changes(&before.plan()?.scenario, &after.plan()?.scenario)))

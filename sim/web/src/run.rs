@@ -1,20 +1,14 @@
-//! Runs an experiment: for its report, for the reruns that test the report's claims, or for a replay file.
+//! Runs an experiment: for its report, or for a replay file.
 
-use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use faultline_audit_core::advice;
 use faultline_record::file;
 use faultline_report::html::{self, Collector, Command, Page};
 use faultline_report::plan::Plan;
-use faultline_report::rerun::Budget;
-use faultline_report::rerun::allowance::without_allowed_bugs;
 use faultline_report::result::RunResult;
-use faultline_report::result::gates::Gates;
 use faultline_report::text::command::command;
 use faultline_run::run::Finished;
-use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Timed;
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
@@ -65,25 +59,6 @@ fn measure(experiment: &Experiment, plan: &Plan, updates: Updates<'_>) -> (Page,
     (page, verdict)
 }
 
-/// Returns the header with its known bugs and tested fixes, and the experiments that have those fixes applied.
-pub(crate) fn explain(experiment: &Experiment) -> Result<Value, String> {
-    let plan = experiment.plan()?;
-    let mut fixes = Vec::new();
-    let (page, _) = collect(&plan, &|_| {}, |finished, result| {
-        let found = advice::complete(&plan, finished, result, Budget::QUICK);
-        for bug in plan.scenario.defects().iter().filter(|bug| result.bugs.contains(bug)) {
-            let gates = Gates { allowed_bugs: [bug].into_iter().collect(), ..Gates::default() };
-            let fixed = Scenario { demonstrates: None, ..without_allowed_bugs(&plan.scenario, &gates) };
-            let text = format!("Run the same faults without the bug `{}`.", bug.word());
-            fixes.push((text, BTreeSet::new(), Plan::new(fixed, plan.seeds)));
-        }
-        fixes.extend(found.applied().map(|(text, risks, changed)| (text, risks, changed.clone())));
-    });
-    let fix =
-        |(text, risks, changed)| Ok(json!({"text": text, "risks": risks, "experiment": edit::written(&changed)?}));
-    Ok(json!({"header": page.header, "fixes": fixes.into_iter().map(fix).collect::<Result<Vec<_>, String>>()?}))
-}
-
 /// Returns the replay file in Base64, with the run's fingerprint.
 pub(crate) fn record(experiment: &Experiment) -> Result<Value, String> {
     let plan = experiment.plan()?;
@@ -96,7 +71,11 @@ pub(crate) fn record(experiment: &Experiment) -> Result<Value, String> {
     Ok(json!({"file": BASE64_STANDARD.encode(bytes), "fingerprint": format!("{:016x}", finished.recorded.fingerprint)}))
 }
 
-fn collect(plan: &Plan, updates: Updates<'_>, rerun: impl FnOnce(&Finished, &mut RunResult)) -> (Page, Finished) {
+pub(crate) fn collect(
+    plan: &Plan,
+    updates: Updates<'_>,
+    rerun: impl FnOnce(&Finished, &mut RunResult),
+) -> (Page, Finished) {
     let run = plan.begin();
     let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);
     let seconds = |at: Instant| (at - Instant::ZERO).as_ms() / 1_000;

@@ -121,6 +121,14 @@ impl Source {
         Sorted::read(&self.files, &self.files.roots()).map(|files| files.editable()).unwrap_or_default()
     }
 
+    /// Returns the files and censuses from which the instructions of a fix are written.
+    pub(crate) fn origin(&self) -> Result<faultline_audit::Files, String> {
+        if self.files.roots().is_empty() || self.replay_file().is_some() {
+            return Ok(faultline_audit::Files::default());
+        }
+        Ok(faultline_audit::Files::new(&self.texts(), &self.import()?.censuses))
+    }
+
     /// Returns whether the source is a scenario, and not files for the importers.
     pub(crate) fn is_scenario(&self) -> bool {
         self.library.is_some() || !self.scenario_files().is_empty()

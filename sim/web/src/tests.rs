@@ -309,3 +309,30 @@ fn a_link_to_an_audit_has_its_cluster_and_goal_but_no_password() {
     let headline = |source| ask(&json!({"type": "audit", "source": source, "goal": goal})).unwrap()["headline"].take();
     assert_eq!(headline(files(&[("shared.yaml", scenario)])), headline(source));
 }
+
+#[test]
+fn the_fix_for_the_split_brain_ends_it_and_is_the_one_above_the_button() {
+    let experiment = question("split-brain");
+    let explained = ask(&json!({"type": "explain", "experiment": experiment})).unwrap();
+    let fix = &explained["fixes"][0];
+    assert_eq!(figures(&fix["experiment"])["Split brain"], "none");
+    let block = explained["header"]["block"].as_str().unwrap();
+    assert!(block.contains(fix["text"].as_str().unwrap()) && !block.contains("(not simulated)"), "{block}");
+}
+
+#[test]
+fn the_advice_for_a_lagging_mirror_is_about_the_mirror() {
+    let explained = ask(&json!({"type": "explain", "experiment": question("lagging-mirror")})).unwrap();
+    let block = explained["header"]["block"].as_str().unwrap();
+    assert!(block.contains("The mirror from active to standby") && !block.contains("Place replicas"), "{block}");
+}
+
+#[test]
+fn the_edits_of_a_fix_name_the_dropped_files() {
+    let producer = "bootstrap.servers=one:9092\ndelivery.timeout.ms=31000\n";
+    let source = files(&[("server.properties", BROKER), ("producer.properties", producer)]);
+    let broker = json!({"type": "process", "name": "broker1"});
+    let experiment = edit(&open(&source).unwrap(), &add(&broker, "kill", 10_000)).unwrap();
+    let fixes = ask(&json!({"type": "explain", "experiment": experiment, "source": source})).unwrap()["fixes"].take();
+    assert!(fixes.to_string().contains("producer.properties:2: delivery.timeout.ms="), "{fixes:#}");
+}

@@ -6,6 +6,7 @@ import { FORGETFUL, recall, remember } from "./memory.js";
 import { RECEIVED, shareAudit } from "./share.js";
 import { stage, target } from "./stage.js";
 import { status } from "./status.js";
+import { fixRows } from "./summary.js";
 import { reveal, show } from "./views.js";
 
 const { by, make, rich } = faultline;
@@ -52,7 +53,7 @@ const showPage = ({ html, runs }) => frame.show(html, ({ document }) => {
       const [name, ...own] = table.tBodies[0].rows[row].cells;
       const experiment = { scenario: runs.scenarios[run.scenario], seed: `${run.seed}`, start_up_seed: `${run.seed}` };
       const label = `Open the run: ${name.firstChild?.textContent}, ${head[column + 1]}`;
-      const button = target(label, () => open(async () => ({ experiment })));
+      const button = target(label, () => open(async () => ({ experiment }), undefined, corrected()));
       // The cells of one run are one stop of the Tab key.
       if (cells.findIndex((other) => other?.scenario === run.scenario) < column) button.tabIndex = -1;
       own[column].classList.add("opens");
@@ -82,6 +83,7 @@ const offer = (fix, headline) => {
     load({ files }, true);
   };
   by("audit-changes").replaceChildren(...items(fix.changes));
+  by("audit-fix-rows").replaceChildren(fixRows(fix.rows));
   by("audit-fix-actions").replaceChildren(make("button", { type: "button", className: "primary", textContent: "Apply the fix", onclick: apply }), ...downloads(fix));
   by("audit-fix").hidden = false;
 };
@@ -159,7 +161,7 @@ added.onchange = () => {
     return "";
   });
 };
-by("audit-experiment").onclick = () => open((ask) => ask("open", { source: corrected() }));
+by("audit-experiment").onclick = () => open((ask) => ask("open", { source: corrected() }), undefined, corrected());
 
 /**
  * Audits another cluster.

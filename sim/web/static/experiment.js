@@ -30,6 +30,8 @@ let current = null;
 let compared;
 /** @type {Experiment[]} The experiments before each change. */
 let earlier = [];
+/** @type {Source | undefined} The files that the experiment was opened from. The edits of a fix name them. */
+let files;
 
 /** @param {string} text */
 const notify = (text) => {
@@ -117,7 +119,7 @@ const simulate = async (what, prepare, history) => {
     const { title, header } = ran.verdict;
     if (header.status !== "pass") {
       task.say("Testing causes and fixes\u2026");
-      const explained = await ask("explain", { experiment: ran.verdict.experiment });
+      const explained = await ask("explain", { experiment: ran.verdict.experiment, source: files });
       showHeader(title, explained.header, goTo);
       showFixes(explained.fixes, apply);
     }
@@ -198,9 +200,13 @@ const provenance = ({ build, fingerprint }, run) => {
   return build && build !== own ? `The link was made with Faultline ${build}, and this is ${own}. The run may differ.` : "";
 };
 
-/** @param {(ask: Ask) => Promise<Next>} load */
-const begin = (load) => {
+/**
+ * @param {(ask: Ask) => Promise<Next>} load
+ * @param {Source} [source]
+ */
+const begin = (load, source) => {
   clear();
+  files = source;
   simulate("Loading", load, []);
 };
 
@@ -208,13 +214,14 @@ const begin = (load) => {
  * Starts another experiment.
  * @param {(ask: Ask) => Promise<Opened>} load
  * @param {string} [story] The story to open on.
+ * @param {Source} [source] The user's files, if it is made from them.
  */
-export const open = (load, story) => {
+export const open = (load, story, source) => {
   show("experiment");
   begin(async (ask) => {
     const opened = await load(ask);
     return { experiment: opened.experiment, story, notice: (run) => provenance(opened, run) };
-  });
+  }, source);
 };
 
 /**

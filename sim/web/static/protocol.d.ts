@@ -11,7 +11,9 @@ interface Goal { survive: string[]; max_outage: string; max_lost: string; migrat
 interface Period { at: number; duration: number | null }
 interface ScheduledFault extends Period { id: number; text: string; is_step: boolean; is_move: boolean }
 type Target = { type: "link"; from: string; to: string } | { type: "site" | "process"; name: string };
-interface Fix { text: string; risks: string[]; experiment: Experiment }
+/** The lines that follow a fix, by their labels, such as `Price`, `Run` and `Edit`. */
+type FixRows = [label: string, lines: string[]][];
+interface Fix { text: string; rows: FixRows; experiment: Experiment }
 type Edit =
   | { type: "set"; settings: string }
   | { type: "add-server"; server: string; site: string }
@@ -29,7 +31,7 @@ interface AuditPage {
   runs: { scenarios: string[]; tables: ({ scenario: number; seed: number } | null)[][][] };
 }
 interface AuditInput { warnings: string[]; values: Record<string, string | null>; migrates: boolean }
-interface AuditFix { changes: string[]; scenario: string; plans: [name: string, text: string][] }
+interface AuditFix { changes: string[]; rows: FixRows; scenario: string; plans: [name: string, text: string][] }
 
 interface RunVerdict {
   experiment: Experiment;
@@ -67,7 +69,7 @@ interface Requests {
   ];
   verdict: [{ experiment: Experiment }, RunVerdict];
   changes: [{ before: Experiment; after: Experiment }, string[]];
-  explain: [{ experiment: Experiment }, { header: Verdict; fixes: Fix[] }];
+  explain: [{ experiment: Experiment; source?: Source }, { header: Verdict; fixes: Fix[] }];
   search: [
     { experiment: Experiment; wanted: string; budget: string; first_seed: number },
     { schedules: number; found: Found | null; worst: Experiment | null },

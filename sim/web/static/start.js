@@ -18,7 +18,7 @@ const read = (named) => {
   task.run("Reading the files", async (ask) => {
     const source = { files: await encode(await named) };
     const { is_scenario, is_run } = await ask("classify", { source });
-    if (is_run) open((ask) => ask("open", { source })); else audit(source, is_scenario);
+    if (is_run) open((ask) => ask("open", { source }), undefined, source); else audit(source, is_scenario);
     return "";
   });
 };

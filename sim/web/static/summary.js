@@ -59,9 +59,19 @@ export const showChanges = (latest, all) => {
 };
 
 /**
+ * Renders a fix's price, commands and edits. They quote the user's files, so they are never taken for markup.
+ * @param {FixRows} rows
+ */
+export const fixRows = (rows) => make("dl", { className: "fix-rows" }, ...rows.flatMap(([label, lines]) => [
+  make("dt", { textContent: label }),
+  ...lines.map((textContent) => make("dd", {}, make(["Plan", "Run", "Edit", "Roll back"].includes(label) ? "code" : "span", { textContent }))),
+]));
+
+/**
  * @param {Fix[]} fixes
  * @param {(fix: Fix) => void} apply
  */
 export const showFixes = (fixes, apply) => by("fixes").replaceChildren(...fixes.map((fix, index) => make("div", { className: "panel" },
-  make("p", {}, ...rich(fix.text), fix.risks.length > 0 ? make("small", { textContent: ` Price: ${fix.risks.join("; ")}.` }) : ""),
+  make("p", {}, ...rich(fix.text)),
+  fixRows(fix.rows),
   make("button", { type: "button", className: index === 0 ? "primary" : "", textContent: index === 0 ? "Apply the fix" : "Apply this instead", onclick: () => apply(fix) }))));

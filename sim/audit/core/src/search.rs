@@ -4,8 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::impact::CauseId;
+use faultline_report::rerun::Budget;
 use faultline_scenario::Scenario;
 
+use super::advice::everyday::{Everyday, SideEffects};
 use super::analysis::Analysis;
 use super::change::Change;
 use super::sample::Sample;
@@ -83,6 +85,9 @@ pub fn find(
     let healed = subject.healed();
     let mut search = Search::default();
     let mut queue = Queue::default();
+    let everyday = Everyday::of(healed.clone());
+    // The cheapest changes that meet the goal, but make the stop of a broker unsafe. Any others are better.
+    let mut last_resort = None;
     if analysis.misses().next().is_some() {
         queue.extend(&[], repair::changes(&healed, goal));
     } else {
@@ -118,16 +123,39 @@ pub fn find(
         }
 
         if meets_goal(&matrix.outcomes) {
-            if !changes.is_empty() {
-                let cluster = subject.scenario.clone();
-                search.recommendation = Some(Recommendation { changes, cluster, matrix: matrix.outcomes.clone() });
+            // The analysis decides this without a run.
+            if !everyday.compare(subject.clone(), &mut Budget { runs: 0, events: 0 }).blocks_stops {
+                return Ok(search.concluded(changes, Fixed { subject, analysis, matrix }));
             }
-            return Ok((search, Some(Fixed { subject, analysis, matrix })));
+            queue.extend(&changes, tuning::proposals(&subject, &[CauseId::MinIsr].into(), goal.max_outage));
+            last_resort.get_or_insert((changes, Fixed { subject, analysis, matrix }));
+            continue;
         }
         queue.extend(&changes, tuning::probes(&subject, &causes(&matrix.outcomes)));
         queue.extend(&changes, tuning::proposals(&subject, &causes(&matrix.outcomes), goal.max_outage));
     }
-    Ok((search, None))
+    Ok(match last_resort {
+        Some((changes, fixed)) => search.concluded(changes, fixed),
+        None => (search, None),
+    })
+}
+
+impl Search {
+    /// Ends the search with the changes that give the `fixed` cluster.
+    fn concluded(mut self, changes: Vec<Change>, fixed: Fixed) -> (Self, Option<Fixed>) {
+        if !changes.is_empty() {
+            let cluster = fixed.subject.scenario.clone();
+            self.recommendation = Some(Recommendation { changes, cluster, matrix: fixed.matrix.outcomes.clone() });
+        }
+        (self, Some(fixed))
+    }
+}
+
+impl Fixed {
+    /// Compares this cluster in the everyday failures with the one `before` the changes, as the fix of a run is.
+    pub fn side_effects(&self, before: &Subject, mut budget: Budget) -> SideEffects {
+        Everyday::of(before.healed()).compare(self.subject.clone(), &mut budget)
+    }
 }
 
 /// The candidates by cost, and then by age.

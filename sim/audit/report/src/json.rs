@@ -123,11 +123,14 @@ fn of_class(cluster: &Cluster, index: usize, class: &Class) -> Value {
 fn recommendation(cluster: &Cluster) -> Option<Value> {
     let (found, fixed) = cluster.search.recommendation.as_ref().zip(cluster.fixed.as_ref())?;
     let instructions = &cluster.instructions;
-    let plans: BTreeMap<_, _> = instructions.plans.iter().cloned().collect();
-    Some(json!({
+    let mut line = json!({
         "type": "recommendation", "changes": found.changes, "text": cluster.changes(), "price": cluster.price(found),
-        "edits": instructions.edits, "after": failures(&fixed.matrix), "scenario": fixed.subject.to_yaml(),
-        "commands": instructions.commands, "rollback": instructions.rollback, "hazards": instructions.hazards,
-        "plans": plans, "moved_replicas": instructions.moved_replicas, "weaknesses": cluster.new_risks(fixed),
-    }))
+        "after": failures(&fixed.matrix), "scenario": fixed.subject.to_yaml(),
+        "everyday": cluster.side_effects.comparisons, "blocks_stops": cluster.side_effects.blocks_stops,
+        "moved_replicas": instructions.moved_replicas, "weaknesses": cluster.new_risks(fixed),
+    });
+    for (name, value) in instructions.json() {
+        line[name] = value;
+    }
+    Some(line)
 }

@@ -1,6 +1,7 @@
 //! The results of an audit, which every format renders.
 
 use faultline_analysis::impact::CauseId;
+use faultline_audit_core::advice::everyday::SideEffects;
 use faultline_audit_core::analysis::Analysis;
 use faultline_audit_core::emergency::Emergency;
 use faultline_audit_core::sample::Sample;
@@ -9,6 +10,7 @@ use faultline_audit_core::subject::Subject;
 use faultline_audit_core::unread::remedies;
 use faultline_audit_core::{Goal, Matrix, Outcome};
 use faultline_report::html::Command;
+use faultline_report::rerun::Budget;
 use faultline_report::result::answer::Status;
 use faultline_report::result::gates::Gates;
 use faultline_scenario::Scenario;
@@ -56,6 +58,8 @@ pub struct Report {
     pub policy: Policy,
     /// The limits besides the goal's, for the failures that it covers.
     pub gates: Gates,
+    /// The bounds on the runs that price a recommendation in the everyday failures.
+    pub budget: Budget,
     /// Commands to try next.
     pub commands: Vec<Command>,
 }
@@ -76,6 +80,7 @@ pub(super) struct Cluster {
     pub(super) search: Search,
     pub(super) fixed: Option<Fixed>,
     pub(super) instructions: Instructions,
+    pub(super) side_effects: SideEffects,
     pub(super) emergencies: Vec<Emergency>,
 }
 

@@ -1,6 +1,7 @@
 //! The sections below an audit's first screen, for the text and for the page.
 
 use faultline_analysis::timeline::{about, grouped, many};
+use faultline_audit_core::advice::{Instructions, sentence};
 use faultline_audit_core::analysis::Problem;
 use faultline_audit_core::change::Change;
 use faultline_audit_core::failure::length;
@@ -21,7 +22,7 @@ pub(super) const HEAD: [&str; 8] =
     ["verdict", "write outage", "read outage", "lost", "acked in 1 s", "recovery", "goal", "causes"];
 
 /// Labels of the rows that are shell commands.
-pub(super) const COMMANDS: [&str; 2] = ["Run", "Roll back"];
+pub(super) const COMMANDS: [&str; 2] = Instructions::COMMAND_LABELS;
 
 /// A part of a report.
 pub(super) enum Section {
@@ -168,6 +169,7 @@ impl Cluster {
         vec![
             ("Change", self.changes()),
             ("Effect", effects),
+            ("Needs", instructions.needs.clone()),
             ("Price", self.price(found)),
             ("Warning", [self.new_risks(fixed), instructions.hazards.clone()].concat()),
             ("Plans", plans),
@@ -185,24 +187,32 @@ impl Cluster {
         new.map(|risk| format!("{} {} [{}]", risk.cause, risk.fix, risk.id)).collect()
     }
 
+    /// Describes what the recommendation makes worse, in sentences.
     pub(super) fn price(&self, found: &Recommendation) -> Vec<String> {
+        let mut lines = self.side_effects.price();
+        if !self.side_effects.is_worse() {
+            lines.push("It makes no broker's stop, crash or restart unsafe.".to_owned());
+        }
+
         let latency =
             |matrix: &[Outcome]| about(matrix.iter().map(|outcome| outcome.latency_ns).max().unwrap_or_default());
-        let added = found
-            .changes
-            .iter()
-            .filter(|change| matches!(change, Change::AddVoter { .. } | Change::AddBroker { .. }))
-            .count();
-        let mut lines = vec![
-            format!("latency: median write {} -> {}", latency(&self.matrix.outcomes), latency(&found.matrix)),
-            if added == 0 { "machines: none added".to_owned() } else { format!("machines: {added} more") },
-        ];
-
-        let moved = self.instructions.moved_replicas;
-        if moved > 0 {
-            lines.push(format!("reassignment: {} copied", many(moved, "replica")));
+        let (before, after) = (latency(&self.matrix.outcomes), latency(&found.matrix));
+        if before != after {
+            lines.push(format!("The median write takes {after} instead of {before}."));
         }
-        for trade_off in found.changes.iter().filter_map(|change| change.trade_off(&self.subject.scenario)) {
+
+        let is_added = |change: &&Change| matches!(change, Change::AddVoter { .. } | Change::AddBroker { .. });
+        let added = found.changes.iter().filter(is_added).count() as u64;
+        if added > 0 {
+            lines.push(format!("It adds {}.", many(added, "machine")));
+        }
+        if self.instructions.moved_replicas > 0 {
+            lines.push(format!("The reassignment copies {}.", many(self.instructions.moved_replicas, "replica")));
+        }
+
+        for trade_off in
+            found.changes.iter().filter_map(|change| Some(sentence(&change.trade_off(&self.subject.scenario)?)))
+        {
             if !lines.contains(&trade_off) {
                 lines.push(trade_off);
             }

@@ -1,18 +1,20 @@
 //! The stages of an audit, and the results that callers act on.
 
-use faultline_audit_core::advice::instructions;
+use faultline_audit_core::advice::{Instructions, instructions};
 use faultline_audit_core::analysis::Problem;
+use faultline_audit_core::change::Change;
 use faultline_audit_core::emergency::{rehearse, retarget};
 use faultline_audit_core::failure::Failure;
 use faultline_audit_core::sample::STAND_IN;
 use faultline_audit_core::{Audit, Executor, Matrix, Outcome, search};
+use faultline_report::rerun::Budget;
 use faultline_report::result::answer::not_simulated;
 use faultline_report::result::gates::Gates;
 use faultline_report::steady::extend_warm_up;
 use faultline_scenario::Scenario;
 
 use super::policy::Policy;
-use super::report::{Cluster, Report, Stage};
+use super::report::{Cluster, Report, Rows, Stage};
 use super::{Error, Files, Input, Pool, Request, capacity, mirrors, subjects};
 
 impl Report {
@@ -43,6 +45,7 @@ impl Report {
             not_simulated: not_simulated(&scenario),
             policy: Policy::default(),
             gates: Gates::default(),
+            budget: Budget::QUICK,
             commands: Vec::new(),
             scenario,
         })
@@ -141,9 +144,11 @@ impl Report {
             let outcomes = &cluster.matrix.outcomes;
             (cluster.search, cluster.fixed) = search::find(&audit, &cluster.subject, &cluster.analysis, outcomes)?;
             let real = (&cluster.subject.scenario, &cluster.subject.census);
-            if let Some((found, fixed)) = cluster.search.recommendation.as_ref().zip(cluster.fixed.as_ref()) {
+            if let Some((found, fixed)) = cluster.search.recommendation.as_mut().zip(cluster.fixed.as_ref()) {
+                cluster.side_effects = fixed.side_effects(&cluster.subject, self.budget);
                 let after = (&fixed.subject.scenario, &fixed.subject.census);
                 cluster.instructions = instructions::of(real, after, &found.changes, files);
+                drop_redundant_defaults(&mut found.changes, &cluster.instructions);
             }
 
             if with_emergencies {
@@ -165,6 +170,13 @@ impl Report {
     /// Describes the changes in [`Self::recommended`]. Empty for several clusters, which that file cannot hold.
     pub fn changes(&self) -> Vec<String> {
         if let [only] = &self.clusters[..] { only.changes() } else { Vec::new() }
+    }
+
+    /// Returns the labelled lines that follow [`Self::changes`]: their price, commands and edits.
+    pub fn instructions(&self) -> Rows {
+        let [only] = &self.clusters[..] else { return Rows::new() };
+        let price = only.search.recommendation.iter().map(|found| ("Price", only.price(found)));
+        price.chain(only.instructions.rows(true)).collect()
     }
 
     /// Returns the name of each cluster, with the name and content of each of its reassignment plans.
@@ -197,5 +209,24 @@ impl Report {
             all.extend(runs.into_iter().map(|(outcome, seed)| (cluster.slug(&outcome.failure), seed)));
         }
         all
+    }
+}
+
+/// Drops the default replication factor of an internal topic that is reassigned, if no file needs an edit for it. The
+/// scenario has the factor of the existing topic as that default, whatever the files say.
+fn drop_redundant_defaults(changes: &mut Vec<Change>, instructions: &Instructions) {
+    // A property is spelled in other ways as an environment variable or as a chart's value.
+    let letters = |text: &str| text.replace(|letter: char| !letter.is_ascii_alphabetic(), "").to_lowercase();
+
+    for (topic, default) in [
+        ("__consumer_offsets", "offsets.topic.replication.factor"),
+        ("__transaction_state", "transaction.state.log.replication.factor"),
+    ] {
+        let is_reassigned = changes.iter().any(|change| {
+            matches!(change, Change::TopicSetting { topics, key: "replication.factor", .. } if topics.iter().any(|it| it == topic))
+        });
+        if is_reassigned && !instructions.edits.iter().any(|edit| letters(&edit.text).contains(&letters(default))) {
+            changes.retain(|change| !matches!(change, Change::Setting { key, .. } if *key == default));
+        }
     }
 }

@@ -116,6 +116,7 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
         search: Default::default(),
         fixed: None,
         instructions: Default::default(),
+        side_effects: Default::default(),
         emergencies: Vec::new(),
     })
 }

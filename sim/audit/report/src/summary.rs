@@ -3,6 +3,7 @@
 use faultline_analysis::released::without_state;
 use faultline_analysis::timeline::{about, many};
 use faultline_audit_core::analysis::{Problem, Weakness};
+use faultline_audit_core::change::Change;
 use faultline_audit_core::failure::Kind;
 use faultline_audit_core::search::MAX_CANDIDATES;
 use faultline_audit_core::{Goal, Outcome};
@@ -209,7 +210,13 @@ impl Report {
             lines
         };
         let limits = self.scenario.not_simulated().into_iter().filter(affects_failover).map(|entry| entry.to_string());
-        vec![("Fix", fixes), ("Warning", self.lines(warnings)), ("Not simulated", limits.collect())]
+        vec![
+            ("Fix", fixes),
+            ("Needs", self.lines(|cluster| cluster.instructions.needs.clone())),
+            ("Price", self.lines(|cluster| cluster.side_effects.price())),
+            ("Warning", self.lines(warnings)),
+            ("Not simulated", limits.collect()),
+        ]
     }
 
     /// Describes the weaknesses of the design that are `wanted`. Of those that differ only in the site, the first is
@@ -367,9 +374,9 @@ impl Cluster {
     }
 
     fn fixes(&self) -> Vec<String> {
-        let mut fixes: Vec<String> =
-            self.current().filter_map(|weakness| weakness.fix.clone()).chain(self.changes()).collect();
+        let mut fixes = Vec::from_iter(self.current().filter_map(|weakness| weakness.fix.clone()));
         fixes.dedup();
+        fixes.extend(self.changes());
 
         if self.before_steps.as_ref().is_some_and(Vec::is_empty) && self.analysis.misses().next().is_some() {
             fixes.insert(
@@ -396,10 +403,19 @@ impl Cluster {
         fixes
     }
 
-    /// Describes the recommended changes.
+    /// Describes the recommended changes. Servers that are added in the same site are told apart by their hosts.
     pub(super) fn changes(&self) -> Vec<String> {
         let changes = self.search.recommendation.iter().flat_map(|found| &found.changes);
-        changes.map(|change| change.text(&self.subject.scenario)).collect()
+        let texts = Vec::from_iter(changes.clone().map(|change| change.text(&self.subject.scenario)));
+        let describe = |(change, text): (&Change, &String)| match change {
+            Change::AddVoter { host, .. } | Change::AddBroker { host, .. }
+                if texts.iter().filter(|other| *other == text).count() > 1 =>
+            {
+                format!("{text}, on a new host {host}")
+            }
+            _ => text.clone(),
+        };
+        changes.zip(&texts).map(describe).collect()
     }
 }
 

@@ -31,7 +31,8 @@ pub fn report(
 /// The report cannot be serialised as XML.
 pub fn of_campaign(campaign: &super::report::Report<'_>) -> Result<String, SerializeError> {
     let of_reruns = |case: &ScoredCase| {
-        let Some(seed) = campaign.group_of(case).map(|group| group.smallest) else { return Vec::new() };
+        let Some(group) = campaign.group_of(case) else { return Vec::new() };
+        let seed = group.smallest;
         // Only the smallest seed of a group is rerun.
         let source = if seed == case.seed { String::new() } else { format!("(seed {seed}) ") };
         let mut lines = Vec::new();
@@ -39,7 +40,9 @@ pub fn of_campaign(campaign: &super::report::Report<'_>) -> Result<String, Seria
             lines.extend(campaign.causes.get(&seed).map(|cause| format!("cause {source}{cause}")));
         }
         lines.extend(campaign.classes.get(&seed).map(|class| format!("class {source}{}", class.text())));
-        lines.extend(campaign.fixes.get(&seed).into_iter().flatten().map(|fix| format!("fix {source}{fix}")));
+        for (label, texts) in campaign.remedies(group).iter().flat_map(|fix| fix.rows(&source)) {
+            lines.extend(texts.iter().map(|text| format!("{} {text}", label.to_lowercase())));
+        }
         lines
     };
 

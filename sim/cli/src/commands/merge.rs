@@ -86,6 +86,9 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
     // `sim merge` has no `--verbose`, and is often the only report on its shards.
     session.is_verbose = true;
+    if let Some(inputs) = request.inputs.as_ref().filter(|_| !request.spec.configuration.is_generated()) {
+        session.sources = faultline_audit::Files::new(&inputs.unchanged_files(), &[]);
+    }
     let ran = triage(&mut session, &request.spec, limits);
     session.finish(ran, &args.outputs, &request.spec, &unchecked(&base, request.spec.configuration))
 }

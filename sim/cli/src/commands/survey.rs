@@ -89,7 +89,7 @@ pub(crate) fn survey(args: &SurveyArgs, invocation: &Invocation) -> Result<Exit,
         super::fuzz::stale::withdraw(&args.outputs)?;
     }
     let named = args.scenario.as_deref();
-    let (scenario, again) =
+    let (scenario, again, censuses) =
         Selection { named, cluster: &args.cluster, cut: &args.cut, changes: &args.changes }.scenario(invocation)?;
     gate::check(gates, &scenario)?;
     let jobs = threads::threads(args.jobs);
@@ -124,6 +124,7 @@ pub(crate) fn survey(args: &SurveyArgs, invocation: &Invocation) -> Result<Exit,
 
     let mut session = Session::new(&args.outputs, &request, &swarm.base, None, *gates, jobs)?;
     session.is_verbose = args.laws;
+    session.sources = args.cluster.origin(named, &censuses, invocation)?;
     let stop = threads::interruptible()?;
     let ran = match &job {
         Some(job) => kubernetes::run(job, jobs, &mut session, &stop),

@@ -32,6 +32,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use bytes::{BufMut, Bytes, BytesMut};
+use faultline_audit_core::advice::real_clients::Library;
 use faultline_scenario::Scenario;
 use faultline_types::application::{Backlog, Socket};
 use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition, ValueId};
@@ -223,6 +224,8 @@ fn protocol_error(error: impl fmt::Display) -> BadFrame {
 pub struct Codec {
     /// The id in Metadata responses.
     pub(crate) cluster_id: String,
+    /// The library of each client that has named one, by its index.
+    pub(crate) libraries: BTreeMap<u16, Library>,
     versions: Versions,
     endpoints: Endpoints,
     /// Addresses that are the same from every site. They take precedence over `endpoints`.
@@ -266,6 +269,7 @@ impl Codec {
         Self {
             // A valid `Uuid` in Kafka's text form, and the same in every run, as guests need it.
             cluster_id: format!("FaultlineSimulated{}AAA", char::from(b'A' + scenario.cluster_id.0 % 26)),
+            libraries: BTreeMap::new(),
             versions: Versions::of(&scenario.cluster.kafka),
             endpoints,
             addresses: BTreeMap::new(),

@@ -18,7 +18,7 @@ use std::time::{Duration, SystemTime};
 use bytes::Bytes;
 use faultline_analysis::timeline::about;
 use faultline_report::result::gates::Gates;
-use faultline_run::run::live::{Reachability, Recording};
+use faultline_run::run::live::Reachability;
 use faultline_scenario::applications::Served;
 use faultline_types::application::Socket;
 use faultline_types::id::BrokerId;
@@ -31,7 +31,7 @@ pub use self::addresses::{Addresses, ClusterAddresses, SiteAddresses};
 use self::handshake::WrongProtocol;
 use crate::codec::Endpoints;
 use crate::security::Security;
-use crate::session::{Outgoing, Session};
+use crate::session::{Outgoing, Recording, Session};
 use crate::tap::Driver;
 use crate::timeline::Line;
 

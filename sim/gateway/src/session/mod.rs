@@ -1,24 +1,24 @@
 //! A live run with its real connections, without I/O. The caller supplies frames and the time.
 
+mod recording;
 mod refusals;
 mod responses;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
 
 use bytes::Bytes;
-use faultline_run::run::live::{self, LiveRun, Reachability, Recording};
+use faultline_run::run::live::{self, LiveRun, Reachability};
 use faultline_scenario::Scenario;
 use faultline_scenario::applications::{Served, qualified, topic_names};
 use faultline_scenario::schedule::Timed;
 use faultline_types::application::{Client, ClientInput, Socket};
 use faultline_types::id::{BrokerId, ClusterId, FaultId, Group, HostId, Topic, TopicPartition};
-use faultline_types::journal::Annotation;
 use faultline_types::kafka::cleanup::messages::without_keys;
 use faultline_types::kafka::protocol::Response;
 use faultline_types::time::{Instant, Span};
 use serde_json::{Value, json};
 
+pub use self::recording::Recording;
 use crate::clusters::{Cluster, Clusters};
 use crate::codec::authenticator::Authenticator;
 use crate::codec::{BadFrame, Call, Caller, Codec, Endpoints};
@@ -472,16 +472,5 @@ impl Session {
     /// Returns a copy of the run, which continues without the real connections.
     pub fn fork(&self) -> LiveRun {
         self.live.clone()
-    }
-
-    /// Returns the session as if it ended now.
-    pub fn recording(&self) -> Recording {
-        let backlogs = self.watchers.all.iter().flat_map(|it| it.codec.backlogs()).collect();
-        let mut recording = self.live.recording(self.watchers.added_topics(), self.watchers.notes(), backlogs);
-        if let Some(applications) = recording.scenario.applications.as_mut().map(Arc::make_mut) {
-            let rejections = self.with_stranded_clients().into_all().into_iter().map(Annotation::Rejection);
-            applications.journal.splice(..0, rejections.map(|it| (Instant::ZERO, it.into_action())));
-        }
-        recording
     }
 }

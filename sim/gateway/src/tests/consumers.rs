@@ -133,7 +133,7 @@ fn a_finished_batch_job_passes_unless_its_lag_is_limited() {
 #[test]
 fn a_group_whose_host_loses_power_is_found() {
     let mut service = Service::running(Does::Commit);
-    let scenario = service.rig.session.recording().scenario;
+    let scenario = service.rig.session.recording().run.scenario;
     let host = &scenario.topology.hosts[usize::from(scenario.applications.as_ref().unwrap().clients[0].host.0)].name;
     service.rig.session.fault(format!(r#"{{"fault": "host-crash", "host": "{host}"}}"#).as_bytes()).unwrap();
     service.run(20, Does::Nothing);

@@ -8,7 +8,7 @@ use faultline_run::run::live::Reachability;
 use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 use kafka_protocol::ResponseError;
-use kafka_protocol::messages::{FetchRequest, InitProducerIdRequest, ProduceRequest};
+use kafka_protocol::messages::{ApiVersionsRequest, FetchRequest, InitProducerIdRequest, ProduceRequest};
 
 use super::requests::{Compression, TOPIC, batch, batch_with, commit, fetch, list_offsets, metadata, produce};
 use super::{FRANKFURT, KRAFT, LONDON, MODES, NOW_MS, Rig, assert_prints, text};
@@ -68,11 +68,20 @@ fn write_into_a_cut(acks: i16) -> (Rig, (i16, i64)) {
 
 #[test]
 fn acks_1_loses_records_at_an_isolated_leader_and_the_verdict_names_them() {
-    let (rig, result) = write_into_a_cut(1);
+    let (mut rig, result) = write_into_a_cut(1);
     let verdict = rig.verdict();
     assert_eq!((result, verdict.report.result.status()), ((0, 1), Status::Degraded));
     assert_prints(&verdict, &["3 acknowledged records lost", "lost: orders-0 offsets 1 to 3", "Set acks=all"]);
     assert_eq!(verdict.json()["clients"][1]["lost"], 3);
+
+    // Once the clients have named their library, the advice is in its terms.
+    assert_prints(&verdict, &["or acks: -1 in KafkaJS"]);
+    for site in [LONDON, FRANKFURT] {
+        let socket = rig.connect(site, 1);
+        rig.call(socket, 3, &ApiVersionsRequest::default().with_client_software_name("sarama".into()));
+    }
+    assert_prints(&rig.verdict(), &["(not simulated) Set config.Producer.RequiredAcks = sarama.WaitForAll in sarama."]);
+
     let Ok(replayed) = player::replay(&verdict.record, &Simulator);
     assert!(matches!(replayed, player::Verdict::Same { outcome, .. } if outcome == verdict.finished.outcome));
 }

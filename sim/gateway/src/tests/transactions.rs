@@ -48,7 +48,7 @@ impl Rig {
 
     /// Returns what the relays reported about transactions and reads.
     fn events(&self) -> Vec<String> {
-        let recording = self.session.recording();
+        let recording = self.session.recording().run;
         let plan = Plan { scenario: Arc::new(recording.scenario), seeds: 0.into(), schedule: recording.schedule };
         let mut events = Vec::new();
         let mut observe = |seen: &Observed| {

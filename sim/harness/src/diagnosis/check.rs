@@ -43,7 +43,7 @@ impl Diagnosis<'_> {
         }
         let fix =
             r#"For a cause, let the check end with a line such as {"expected": 700, "missing": 3, "duplicated": 0}."#;
-        self.add(Status::Fail, effect, Explanation::new("verify", cause).with_fix(fix));
+        self.add(Status::Fail, effect, Explanation::new("verify", cause).with_usage(fix));
     }
 
     /// Explains records that the check misses although the cluster did not lose them.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::many;
+use faultline_audit_core::advice::real_clients::{ClientSetting, RealClients};
 use faultline_report::result::answer::Status;
 use faultline_types::id::Topic;
 use faultline_types::time::Span;
@@ -66,7 +67,7 @@ impl Diagnosis<'_> {
         if count > 0 {
             let why = Explanation::new("aborted-input", "The feed aborted their transactions, but they have results.");
             let effect = format!("{} processed", many(count, "aborted record"));
-            self.add(Status::Fail, effect, why.with_fix("Set isolation.level=read_committed."));
+            self.add(Status::Fail, effect, why.with_settings(self.libraries, &[ClientSetting::ReadCommitted]));
         }
     }
 
@@ -74,7 +75,7 @@ impl Diagnosis<'_> {
     /// that a restart read again needlessly.
     pub(super) fn without_output(&self) -> Vec<(Status, Explanation, u64)> {
         let in_logs: u64 = self.own_clients().map(|client| client.duplicates).sum();
-        let why = self.cause_of(&[Symptom::Duplicates], Span::ZERO).unwrap_or_else(resent);
+        let why = self.cause_of(&[Symptom::Duplicates], Span::ZERO).unwrap_or_else(|| resent(self.libraries));
         let mut groups = vec![(Status::Degraded, why, in_logs)];
         let mut rewound =
             self.progress.0.iter().filter(|it| it.number.is_some()).filter_map(|trace| self.rewind(trace));
@@ -116,7 +117,7 @@ impl Diagnosis<'_> {
                 "several-results",
                 "Every input record has several results in one output, on a healthy cluster.",
             )
-            .with_fix("If that is intended, use --verify."),
+            .with_usage("If that is intended, use --verify."),
         }
     }
 
@@ -147,9 +148,10 @@ impl Diagnosis<'_> {
             return (Status::Pass, redelivered());
         }
         let why = match writes.first() {
-            Some(write) if !write.is_idempotent => resent(),
+            Some(write) if !write.is_idempotent => resent(self.libraries),
             Some(_) => Explanation::new("resend", "Each input was fetched once, but its result was sent again as a new record, which idempotence cannot recognise.")
-                .with_fix("Leave retries to the producer, with a delivery.timeout.ms that outlasts a failure."),
+                .with_fix("Leave retries to the producer.")
+                .with_settings(self.libraries, &[ClientSetting::PATIENT_DELIVERY]),
             None => Explanation::new("processed-twice", "Each input was fetched once, but its result was stored again."),
         };
         (Status::Degraded, why)
@@ -183,7 +185,9 @@ fn redelivered() -> Explanation {
     Explanation::new("redelivery", cause).with_fix("Make the processing idempotent, or use transactions.")
 }
 
-fn resent() -> Explanation {
+fn resent(libraries: &RealClients) -> Explanation {
     let cause = "A producer without idempotence sent them again, although a broker had stored an earlier attempt.";
-    Explanation::new("resend", cause).with_fix("Set enable.idempotence=true, and leave retries to the producer.")
+    Explanation::new("resend", cause)
+        .with_settings(libraries, &[ClientSetting::Idempotence])
+        .with_fix("Leave retries to the producer.")
 }

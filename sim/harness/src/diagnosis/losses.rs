@@ -2,6 +2,7 @@
 
 use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::{about, many};
+use faultline_audit_core::advice::real_clients::ClientSetting;
 use faultline_report::result::answer::Status;
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::ErrorCode;
@@ -37,7 +38,7 @@ impl Diagnosis<'_> {
         if start::has_no_ids(run) {
             self.outcome.tested = false;
             let why = Explanation::new("no-ids", "No result has an input record's id in its key, value or headers.");
-            return self.add(Status::Fail, "not tested", why.with_fix("Replace --output-topic with --verify."));
+            return self.add(Status::Fail, "not tested", why.with_usage("Replace --output-topic with --verify."));
         }
         let mut groups: Vec<(Explanation, u64, &Trace)> = Vec::new();
         for trace in self.progress.missing(cutoff, run.settings.has_output()) {
@@ -103,8 +104,9 @@ impl Diagnosis<'_> {
         if ledger.is_skipped_by_a_group(partition, offset) {
             let cause = "Several groups committed past them, but not all had fetched them. One began to read after \
                          them, as auto.offset.reset=latest does.";
-            let fix = "Set auto.offset.reset=earliest in every group.";
-            return Some(Explanation::new("offset-reset", cause).with_fix(fix));
+            return Some(
+                Explanation::new("offset-reset", cause).with_settings(self.libraries, &[ClientSetting::Earliest]),
+            );
         }
         // An abort also discards the results that had not left the producer.
         let has_aborted =
@@ -165,8 +167,9 @@ impl Diagnosis<'_> {
             Some(start) if start.committed.is_none() => {
                 let cause = "The consumer had no committed offset and began to read after them, as auto.offset.reset=latest does.";
                 let is_first = matches!(self.run.case.failure, Failure::Backlog);
-                let fix = if is_first { "" } else { ", and commit offsets" };
-                Explanation::new("offset-reset", cause).with_fix(format!("Set auto.offset.reset=earliest{fix}."))
+                let why =
+                    Explanation::new("offset-reset", cause).with_settings(self.libraries, &[ClientSetting::Earliest]);
+                if is_first { why } else { why.with_fix("Also commit offsets.") }
             }
             Some(start) if start.committed <= Some(trace.offset) => {
                 let cause = "A new process began to read after them, instead of at the committed offset.";
@@ -183,7 +186,7 @@ impl Diagnosis<'_> {
         let outcome = match write.result {
             _ if write.acks == Acks::None => {
                 let cause = "acks=0: their results were sent but are in no log, and the producer could not notice.";
-                return Explanation::new("acks-0", cause).with_fix("Set acks=all.");
+                return Explanation::new("acks-0", cause).with_settings(self.libraries, &[ClientSetting::AcksAll]);
             }
             Some(ErrorCode::None) => return self.cluster_loss(),
             Some(error) => format!("failed with {}", error.name()),
@@ -223,7 +226,7 @@ impl Diagnosis<'_> {
         match last_write {
             _ if matches!(run.case.failure, Failure::None) => {
                 Explanation::new("dropped", format!("{opening} without writing a result, on a healthy cluster."))
-                    .with_fix(
+                    .with_usage(
                         "If it routes records, repeat --output-topic. If it filters or aggregates them, use --verify.",
                     )
             }
@@ -237,9 +240,9 @@ impl Diagnosis<'_> {
             }
             Some(_) => {
                 let cause = "but their results never reached a broker. They expired in the producer, or the application dropped them";
-                Explanation::new("never-sent", format!("{opening}, {cause}.")).with_fix(format!(
-                    "Check the result of each send, and let delivery.timeout.ms outlast a failure. {COMMIT_LAST}"
-                ))
+                Explanation::new("never-sent", format!("{opening}, {cause}."))
+                    .with_fix(format!("Check the result of each send. {COMMIT_LAST}"))
+                    .with_settings(self.libraries, &[ClientSetting::PATIENT_DELIVERY])
             }
             None => Explanation::new("dropped", format!("{opening} without storing a result.")).with_fix(COMMIT_LAST),
         }

@@ -15,9 +15,11 @@ use std::io;
 use std::path::PathBuf;
 
 use faultline_analysis::timeline::{about, many};
+use faultline_audit_core::advice::real_clients::{ClientSetting, RealClients};
 use faultline_gateway::evaluation::Evaluation;
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
+use faultline_report::result::causes::as_advice;
 
 use crate::injector::Window;
 use crate::outcome::{Flaw, Log, Outcome};
@@ -43,8 +45,26 @@ impl Explanation {
         Self { id, cause: cause.into(), fix: None }
     }
 
-    fn with_fix(self, fix: impl Into<String>) -> Self {
-        Self { fix: Some(fix.into()), ..self }
+    /// Adds advice on the application, which the audit cannot test.
+    fn with_fix(self, fix: impl AsRef<str>) -> Self {
+        let fix = match &self.fix {
+            Some(earlier) => format!("{earlier} {}", fix.as_ref()),
+            None => as_advice(fix.as_ref()),
+        };
+        Self { fix: Some(fix), ..self }
+    }
+
+    /// Adds the adviser's instruction for settings of the application's clients.
+    fn with_settings(self, clients: &RealClients, settings: &[ClientSetting]) -> Self {
+        match clients.instruction(settings) {
+            Some(instruction) => self.with_fix(instruction),
+            None => self,
+        }
+    }
+
+    /// Adds advice on how to run the audit.
+    fn with_usage(self, text: impl Into<String>) -> Self {
+        Self { fix: Some(text.into()), ..self }
     }
 }
 
@@ -52,6 +72,7 @@ impl Explanation {
 struct Diagnosis<'a> {
     run: &'a Run<'a>,
     result: &'a RunResult,
+    libraries: &'a RealClients,
     progress: &'a Progress,
     window: Window,
     /// Whether no client is known to have stopped.
@@ -94,8 +115,15 @@ pub(crate) fn outcome(run: &Run, verdict: &Evaluation, notes: Vec<String>, repla
         joint_topics: progress.joint_topics(outputs),
     };
     let window = run.injector.as_ref().map(|injector| injector.window).unwrap_or_default();
-    let mut diagnosis =
-        Diagnosis { run, result: &verdict.report.result, has_resumed: true, progress: &progress, window, outcome };
+    let mut diagnosis = Diagnosis {
+        run,
+        result: &verdict.report.result,
+        libraries: &verdict.clients,
+        has_resumed: true,
+        progress: &progress,
+        window,
+        outcome,
+    };
     diagnosis.violations();
     if let Some(why) = diagnosis.feed_failure() {
         diagnosis.outcome.tested = false;
@@ -151,7 +179,7 @@ impl Diagnosis<'_> {
                     "silent-producer",
                     cause + " A producer that knows only brokers of the lost site cannot connect.",
                 )
-                .with_fix("List brokers of every site in bootstrap.servers."),
+                .with_settings(self.libraries, &[ClientSetting::WiderBootstrap]),
                 None => Explanation::new("silent-producer", cause),
             };
             self.has_resumed = false;
@@ -170,21 +198,22 @@ impl Diagnosis<'_> {
                 Failure::None => "without any failure".to_owned(),
                 _ => format!("{} after the failure began", about(*at - self.window.began)),
             };
-            let fix = match status.success() && settings.input.is_none() {
-                true => "If the application ends by itself, add --wait-for-exit.",
-                false => "Retry Kafka's transient errors instead of exiting, unless you rely on restarts.",
-            };
             let why = Explanation::new(
                 "exit",
                 format!("Instance {instance} exited ({status}) {when}.{}", last_words(message)),
             );
+            let why = if status.success() && settings.input.is_none() {
+                why.with_usage("If the application ends by itself, add --wait-for-exit.")
+            } else {
+                why.with_fix("Retry Kafka's transient errors instead of exiting, unless you rely on restarts.")
+            };
             let status = match case.failure {
                 Failure::None => Status::Fail,
                 // Exiting is a proper answer to a permanent error.
                 Failure::WritesRejected => Status::Pass,
                 _ => Status::Degraded,
             };
-            self.add(status, format!("the application exited {}", times(self.outcome.exits)), why.with_fix(fix));
+            self.add(status, format!("the application exited {}", times(self.outcome.exits)), why);
         }
         if let Some((instance, _)) =
             ends().find(|(_, (at, end))| *end == End::IgnoredSigterm && *at <= self.window.ended)

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::timeline::many;
+use faultline_audit_core::advice::real_clients::ClientSetting;
 use faultline_report::result::answer::Status;
 use faultline_types::id::{TopicPartition, ValueId};
 
@@ -52,10 +53,11 @@ impl Diagnosis<'_> {
         if let Some((late, early)) = comparison.overtaken.first_key_value() {
             let (late, early) = (id(*late), id(*early));
             let cause = format!("Input {late} came before {early} and has the same key, but its result came after.");
-            let fix = "Process one key's records in sequence, set enable.idempotence=true, and send nothing past a failed \
-                       record. If the order does not matter, add --allow reordered.";
+            let fix = "Process one key's records in sequence, and send nothing past a failed record. \
+                       If the order does not matter, add --allow reordered.";
             let effect = format!("{} out of order", many(count, "record"));
-            self.add(Status::Fail, effect, Explanation::new(REORDERED, cause).with_fix(fix));
+            let why = Explanation::new(REORDERED, cause).with_settings(self.libraries, &[ClientSetting::Idempotence]);
+            self.add(Status::Fail, effect, why.with_fix(fix));
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::about;
+use faultline_audit_core::advice::real_clients::ClientSetting;
 use faultline_report::result::answer::Status;
 use faultline_types::observation::RemovalReason;
 use faultline_types::time::Span;
@@ -95,8 +96,17 @@ impl Diagnosis<'_> {
             };
             let cause =
                 format!("Group {} waited for a member that had not left it ({setting}).", group.0.escape_debug());
-            let fix = "Close the consumer on SIGTERM. For crashes, lower the timeout or set group.instance.id.";
-            return Some(Explanation::new("session-timeout", cause).with_fix(fix));
+            // Under KIP-848 the brokers have the timeout.
+            let is_own_timeout = *reason == RemovalReason::SessionTimeout && timeout.is_some();
+            let mut why = Explanation::new("session-timeout", cause);
+            if is_own_timeout {
+                why = why.with_settings(self.libraries, &[ClientSetting::ShorterSession]);
+            }
+            return Some(
+                why.with_fix(
+                    "Close the consumer on SIGTERM. For crashes, lower that timeout or set group.instance.id.",
+                ),
+            );
         }
         let is_evicted = |(at, ..): &(Span, _, _)| (began..=self.window.ended).contains(at);
         if matches!(self.run.case.failure, Failure::Instance(InstanceFailure::Paused))
@@ -104,14 +114,16 @@ impl Diagnosis<'_> {
             && stall <= self.window.ended - began + NOTABLE
         {
             let cause = "The paused instance kept its partitions until it continued, because no session expired.";
-            let fix = "For a faster takeover, lower the session timeout.";
-            return Some(Explanation::new("paused", cause).with_fix(fix));
+            return Some(
+                Explanation::new("paused", cause).with_settings(self.libraries, &[ClientSetting::ShorterSession]),
+            );
         }
         let longest = self.cause_of(&STALLS, stall / 3)?;
         // An application that is blocked in a send also stops reading, and may miss its heartbeats.
         Some(match self.cause_of(&[Symptom::WriteOutage], stall / 4) {
             Some(writes) if writes != longest => {
-                Explanation { cause: format!("{} {}", writes.cause, longest.cause), ..writes }
+                let cause = format!("{} {}", writes.cause, longest.cause);
+                Explanation { id: writes.id, cause, fix: writes.fix.or(longest.fix) }
             }
             _ => longest,
         })

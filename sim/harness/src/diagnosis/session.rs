@@ -61,7 +61,8 @@ impl Diagnosis<'_> {
         }
         let has_restarted = self.run.supervisor.incarnations.len() > self.run.settings.instances.len();
         for finding in &self.result.review.findings {
-            let why = Explanation { id: finding.kind.word(), ..Explanation::from(&finding.cause) };
+            let fix = self.libraries.advice(&finding.cause, self.result.impact.write_outage());
+            let why = Explanation { id: finding.kind.word(), cause: finding.cause.text.clone(), fix };
             if !finding.degrades {
                 let is_silent =
                     finding.kind == FindingKind::SilentProducer && !has_restarted && self.run.stuck.is_none();

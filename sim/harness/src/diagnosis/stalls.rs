@@ -2,6 +2,7 @@
 
 use faultline_analysis::impact::Symptom;
 use faultline_analysis::timeline::{about, many};
+use faultline_audit_core::advice::real_clients::ClientSetting;
 use faultline_gateway::session::Session;
 use faultline_report::result::answer::Status;
 use faultline_run::run::live::Reachability;
@@ -35,8 +36,9 @@ pub(crate) fn explain(run: &Run, session: &Session, missing: &[&Trace]) -> Expla
     }
     if missing.iter().flat_map(|trace| &trace.results).any(|(.., state)| *state == State::Unstable) {
         let cause = "Their results are in or behind an open transaction, so read_committed consumers cannot read them.";
-        let fix = "Keep each instance's transactional.id across restarts, or lower transaction.timeout.ms.";
-        return Explanation::new("open-transaction", cause).with_fix(fix);
+        return Explanation::new("open-transaction", cause)
+            .with_settings(&session.real_clients(), &[ClientSetting::ShorterTransactions])
+            .with_fix("Keep each instance's transactional.id across restarts.");
     }
     if let Some((group, _)) = run.ledger.groups.iter().find(|(_, stable_since)| stable_since.is_none()) {
         return Explanation::new(WAITING, format!("Group {} was still rebalancing.", group.0.escape_debug()));
@@ -119,7 +121,7 @@ pub(crate) fn no_connection(run: &Run, session: &Session) -> Option<Explanation>
         _ if open == 0 => Explanation::new(WAITING, cause),
         Some(broker) if !first.iter().any(|broker| is_open(*broker)) => {
             Explanation::new("bootstrap", format!("{cause} It had bootstrapped from broker {broker}, which was down."))
-                .with_fix("List brokers of every site in bootstrap.servers.")
+                .with_settings(&session.real_clients(), &[ClientSetting::WiderBootstrap])
         }
         _ => Explanation::new("no-connection", cause)
             .with_fix("Unless it is a standby, read its log. It may wait for a lock that a crash left behind."),
@@ -154,13 +156,11 @@ fn consumer(run: &Run, session: &Session, index: usize, partition: TopicPartitio
         Some((_, broker))
             if is_fetching && session.reachability(incarnation.endpoint, *broker) != Reachability::Open =>
         {
-            (
-                WAITING,
-                format!(
-                    "last fetched their partition from broker {broker}, which it cannot reach, and asked no other broker."
-                ),
-                "Lower the client's timeouts for requests, connections and metadata.",
-            )
+            let cause = format!(
+                "last fetched their partition from broker {broker}, which it cannot reach, and asked no other broker."
+            );
+            return Explanation::new(WAITING, cause)
+                .with_settings(&session.real_clients(), &ClientSetting::STALE_LEADER);
         }
         None => (
             WAITING,
@@ -228,7 +228,8 @@ impl Diagnosis<'_> {
         // Some libraries send nothing while their partitions have no leader.
         let is_of_cluster = why.id == WAITING || self.result.recovery.is_none();
         if let Some(deeper) = self.cause_of(&super::resume::STALLS, half).filter(|_| is_of_cluster) {
-            why = Explanation { id: deeper.id, cause: format!("{} {}", why.cause, deeper.cause), fix: deeper.fix };
+            let fix = deeper.fix.or(why.fix.filter(|_| why.id == WAITING));
+            why = Explanation { id: deeper.id, cause: format!("{} {}", why.cause, deeper.cause), fix };
         }
         self.add(Status::Fail, effect, why);
     }

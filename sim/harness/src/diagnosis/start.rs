@@ -24,7 +24,7 @@ pub(crate) fn explain(run: &Run) -> Explanation {
             "The baseline did start. If runs share a port, a directory or a database, use --jobs 1 or FAULTLINE_RUN_DIR."
         }
     };
-    Explanation::new("no-steady-traffic", cause).with_fix(fix)
+    Explanation::new("no-steady-traffic", cause).with_usage(fix)
 }
 
 fn obstacle(run: &Run) -> (String, &'static str) {
@@ -101,7 +101,7 @@ impl Diagnosis<'_> {
         let log = command.log.display();
         let fix =
             format!("Read {log}. It must send each line's id in a record at once, and keep running through errors.");
-        Some(Explanation::new("feed", format!("The command of --feed {problem}")).with_fix(fix))
+        Some(Explanation::new("feed", format!("The command of --feed {problem}")).with_usage(fix))
     }
 
     pub(super) fn untested(&mut self) {
@@ -112,7 +112,7 @@ impl Diagnosis<'_> {
             None if self.outcome.has_finished => {
                 let missed = if run.injector.is_some() { "the failure began" } else { "its traffic was steady" };
                 Explanation::new("ended-early", format!("The application finished before {missed}."))
-                    .with_fix("Let it run for longer, or choose other --failures.")
+                    .with_usage("Let it run for longer, or choose other --failures.")
             }
             None if matches!(run.case.failure, Failure::WritesRejected) && run.injector.is_some() => {
                 Explanation::new("no-steady-traffic", "The application sent no further write that could be rejected.")

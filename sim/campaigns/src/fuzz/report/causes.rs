@@ -3,22 +3,23 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use faultline_audit_core::advice;
+use faultline_analysis::impact::Cause;
+use faultline_audit_core::advice::{self, Fixes};
 use faultline_invariants::Invariant;
 use faultline_record::file;
 use faultline_record::threads::with_threads;
 use faultline_report::hosted::{is_hosted, known_exception};
 use faultline_report::plan::Plan;
-use faultline_report::rerun::{Budget, bugs, harms};
+use faultline_report::rerun::{Budget, bugs};
 use faultline_report::result::RunResult;
 use faultline_report::result::class::{self, Class, Classification};
 use faultline_report::result::failure::{is_limit, stall_cause};
-use faultline_report::result::gates::Gates;
-use faultline_report::text::details;
 use faultline_run::guard::{PANIC, guard};
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 
+use super::other_seeds::OtherSeeds;
+use super::remedy::Remedy;
 use super::reruns::Replays;
 use crate::fuzz::extent::Extent;
 use crate::fuzz::findings::Group;
@@ -26,11 +27,15 @@ use crate::fuzz::scored::ScoredCase;
 
 /// Maximum number of groups of violations to rerun, and of groups of missed limits.
 const MAX_GROUPS: usize = 8;
+/// Maximum number of a group's fixes to rerun with other seeds. The budget of a search has room for that many.
+const MAX_CHECKED: usize = 2;
 
 /// The result of the reruns for a violation.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Explained {
     pub(super) cause: String,
+    /// The advice for that cause, such as an upgrade.
+    pub(super) fix: Option<String>,
     pub(super) class: Option<Classification>,
 }
 
@@ -38,7 +43,7 @@ pub(super) struct Explained {
 #[derive(Serialize, Deserialize)]
 pub(super) struct Advised {
     /// The lines under `Fix`; `None` if the group was not rerun.
-    pub(super) fixes: Option<Vec<String>>,
+    pub(super) fixes: Option<Vec<Remedy>>,
     /// The cause of a write outage that missed its limit in a run with a violation.
     #[serde(default)]
     pub(super) stall_cause: Option<String>,
@@ -69,14 +74,14 @@ pub(super) fn of_violations(groups: &[Group], replays: Replays<'_>, jobs: usize)
         with_threads(jobs, || violations.into_par_iter().enumerate().map(describe).collect());
     for group in groups {
         if let Some(cause) = known_exception(&group.what) {
-            causes.insert(group.smallest, Explained { cause, class: None });
+            causes.insert(group.smallest, Explained { cause, fix: None, class: None });
         }
     }
     causes
 }
 
 fn unclassified(cause: String, why: impl Into<String>) -> Explained {
-    Explained { cause, class: Some(Classification::not_established(why)) }
+    Explained { cause, fix: None, class: Some(Classification::not_established(why)) }
 }
 
 /// Returns the hosts and sites that the faults of each group's smallest seed affected, where it can be rerun.
@@ -92,50 +97,33 @@ pub(super) fn extents(groups: &[Group], replays: Replays<'_>) -> BTreeMap<u64, E
     groups.iter().filter(|group| group.law != PANIC).filter_map(extent).collect()
 }
 
-/// Returns the class and the fixes that `sim run` prints for the smallest seed of each of the first groups. A violated
-/// invariant has its known bug instead, unless its seed is among `beside_limit`, which missed a limit too.
+/// Returns the class and the fix of the smallest seed of each of the first groups. A violated invariant has its known
+/// bug instead, unless its seed is among `beside_limit`, which missed a limit too.
 pub(super) fn fixes(
     groups: &[&Group],
     beside_limit: &[u64],
-    results: &BTreeMap<u64, ScoredCase>,
-    gates: &Gates,
+    seeds: OtherSeeds<'_>,
     budget: Budget,
-    replays: Replays<'_>,
     jobs: usize,
 ) -> BTreeMap<u64, Advised> {
     let advise = |group: &Group| {
-        let plan = plan(group, replays).ok().filter(|plan| plan.scenario.guests.is_empty())?;
+        let plan = plan(group, seeds.replays).ok().filter(|plan| plan.scenario.guests.is_empty())?;
         let (mut finished, mut result) = guard(|| RunResult::of_run(plan.begin())).ok()?;
-        result.apply(gates, &mut finished);
-        advice::complete(&plan, &finished, &mut result, budget);
-        let class = class::of(&result).cloned();
+        result.apply(seeds.gates, &mut finished);
+        let found = advice::complete_in(seeds.origin, &plan, &finished, &mut result, budget);
+
+        let mut class = class::of(&result).cloned();
+        let mut cause = None;
         if !is_limit(&group.law) {
             // The bug of the violation remains its class, unless the limit has one of its own.
-            let class = class.filter(|it| it.class.is_some_and(|class| class != Class::KafkaBug))?;
-            let fixes = class.no_change.clone().map_or_else(|| result.fixes.clone(), |text| vec![text]);
+            class = Some(class.filter(|it| it.class.is_some_and(|class| class != Class::KafkaBug))?);
             // `--max-outage-outside` is checked as an expectation, and so is not among the missed gates.
             let is_of_writes = result.missed_gates().first().is_none_or(|(flag, _)| *flag == "--max-outage");
-            let stall_cause = if is_of_writes { stall_cause(&result) } else { None };
-            return Some((group.smallest, Advised { fixes: Some(fixes), stall_cause, class: Some(class) }));
-        }
-        if let Some(text) = class::no_change(&result) {
-            return Some((group.smallest, Advised { fixes: Some(vec![text.to_owned()]), stall_cause: None, class }));
+            cause = if is_of_writes { stall_cause(&result) } else { None };
         }
 
-        // A run can have several effects, and the group is about one of them.
-        let mut fixes = details::fixes(&result, false);
-        let failed = result.causes.first().map(|cause| cause.explains);
-        let relevant = Vec::from_iter(result.causes.iter().filter(|cause| Some(cause.explains) == failed));
-        fixes.retain(|fix| result.fixes.contains(fix) || relevant.iter().any(|cause| cause.fix.as_ref() == Some(fix)));
-        if let Some(own) = results[&group.smallest].cause()
-            && let Some(cause) = result.causes.iter().find(|cause| cause.text == own.text)
-            && let Some(first) = &cause.fix
-            && harms::of(&result).iter().all(|harm| fixes.first() != Some(&harm.fix))
-        {
-            fixes.retain(|fix| fix != first);
-            fixes.insert(0, first.clone());
-        }
-        Some((group.smallest, Advised { fixes: Some(fixes), stall_cause: None, class }))
+        let fixes = remedies(group, &result, &found, seeds, budget);
+        Some((group.smallest, Advised { fixes: Some(fixes), stall_cause: cause, class }))
     };
     let misses_limit = |group: &&Group| is_limit(&group.law) || beside_limit.contains(&group.smallest);
     let mut advised: Vec<&Group> = groups.iter().copied().filter(misses_limit).collect();
@@ -146,6 +134,60 @@ pub(super) fn fixes(
         all.insert(group.smallest, Advised { fixes: None, stall_cause: None, class });
     }
     all
+}
+
+/// Returns the entries under `Fix`: the best tested change that the other seeds confirm, and any upgrade. Untested advice
+/// stands in only if the search found no change.
+fn remedies(
+    group: &Group,
+    result: &RunResult,
+    found: &Fixes,
+    seeds: OtherSeeds<'_>,
+    mut budget: Budget,
+) -> Vec<Remedy> {
+    if let Some(text) = class::no_change(result) {
+        return vec![Remedy::plain(text.to_owned())];
+    }
+    if result.fixes.is_empty() {
+        let texts = found.without_result().into_iter().chain(untested(&seeds.results[&group.smallest], result));
+        return texts.map(Remedy::plain).collect();
+    }
+
+    let mut remedies = Vec::new();
+    let mut harmful = Vec::new();
+    for text in &result.fixes {
+        match found.tested().find(|fix| fix.text() == *text) {
+            None => remedies.push(Remedy::plain(text.clone())),
+            Some(_) if harmful.len() == MAX_CHECKED || remedies.iter().any(|it| it.details().is_some()) => {}
+            Some(fix) => match seeds.check(fix, group, &mut budget) {
+                Ok(tally) => remedies.push(Remedy::tested(fix, tally)),
+                Err(tally) => harmful.push(tally),
+            },
+        }
+    }
+
+    if remedies.is_empty()
+        && let Some(tally) = harmful.first()
+    {
+        let text = "None found. The best change for this seed would make more seeds fail.";
+        remedies.push(Remedy::plain(format!("{text} {}", tally.text())));
+    }
+    remedies
+}
+
+/// Returns the advice for the causes of the effect that failed, that of the group's own cause first.
+fn untested(case: &ScoredCase, result: &RunResult) -> Vec<String> {
+    let failed = result.causes.first().map(|cause| cause.explains);
+    let is_own = |cause: &&Cause| case.cause().is_some_and(|own| own.text == cause.text);
+    let relevant = result.causes.iter().filter(|cause| Some(cause.explains) == failed);
+
+    let mut texts = Vec::new();
+    for text in result.causes.iter().filter(is_own).chain(relevant).filter_map(|cause| cause.fix.clone()) {
+        if !texts.contains(&text) {
+            texts.push(text);
+        }
+    }
+    texts
 }
 
 /// Returns the plan for a rerun, or the reason why none may start.
@@ -172,5 +214,5 @@ fn rerun(group: &Group, replays: Replays<'_>) -> Result<Explained, String> {
     }
     let (cause, class) =
         bugs::cause_and_class(&plan, &group.law).ok_or("a rerun with this build did not reach the violation")?;
-    Ok(Explained { cause: cause.text, class: Some(class) })
+    Ok(Explained { cause: cause.text, fix: cause.fix, class: Some(class) })
 }

@@ -519,9 +519,8 @@ impl<'a> Impacts<'a> {
     }
 
     /// Formats the rest of the first block.
-    pub fn closing(&self, fix: Option<String>) -> String {
+    pub fn closing(&self) -> String {
         let mut out = String::new();
-        rows(&mut out, "Fix", fix);
         rows(&mut out, "Code", self.covered.code.iter().flat_map(Code::lines));
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
         out

@@ -6,8 +6,10 @@ pub mod impact;
 mod known_bugs;
 pub mod minimal;
 pub mod notices;
+mod other_seeds;
 pub mod page;
 pub mod provenance;
+pub mod remedy;
 pub mod reruns;
 
 use std::collections::BTreeMap;
@@ -23,6 +25,7 @@ use faultline_report::result::failure::is_limit;
 use faultline_report::result::gates::{as_typed, is_gate};
 use faultline_report::text::command::command;
 use faultline_report::text::details::rows;
+use faultline_run::guard::PANIC;
 use faultline_scenario::budget;
 use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::swarm::Configuration;
@@ -32,6 +35,7 @@ use serde_json::json;
 use self::impact::{Impacts, SCHEDULE};
 use self::minimal::Minimal;
 use self::provenance::Provenance;
+use self::remedy::Remedy;
 use super::extent::Extent;
 use super::findings::Group;
 use super::known_bugs::Occurrences;
@@ -66,7 +70,7 @@ pub struct Report<'a> {
     /// The class of each group's smallest seed, by the same seeds.
     pub classes: BTreeMap<u64, Classification>,
     /// The fixes for the largest groups, by the same seeds.
-    pub fixes: BTreeMap<u64, Vec<String>>,
+    pub fixes: BTreeMap<u64, Vec<Remedy>>,
     /// The hosts and sites that faults affected, by the same seeds.
     pub extents: BTreeMap<u64, Extent>,
     /// The worst failure, shrunk.
@@ -105,8 +109,27 @@ impl Report<'_> {
         let classes = other_check.map(|lead| lead.smallest).into_iter().chain(seed);
         let class = |seed: u64| Some(format!("(seed {seed}) {}", self.classes.get(&seed)?.text()));
         rows(&mut out, "Class", classes.filter_map(class));
-        let fix = seed.and_then(|seed| Some(format!("(seed {seed}) {}", self.fixes.get(&seed)?.first()?)));
-        out + &self.impacts.closing(fix)
+        if let Some(group) = shown {
+            for (label, lines) in self.remedies(group)[0].brief_rows(&format!("(seed {}) ", group.smallest)) {
+                rows(&mut out, label, lines);
+            }
+        }
+        out + &self.impacts.closing()
+    }
+
+    /// Returns a group's entries under `Fix`, of which there is at least one.
+    pub(super) fn remedies(&self, group: &Group) -> Vec<Remedy> {
+        if let Some(found) = self.fixes.get(&group.smallest).filter(|found| !found.is_empty()) {
+            return found.clone();
+        }
+
+        // No setting is a fix for a crash of the simulator, and `sim explain` takes only a replay file.
+        let text = if group.law == PANIC || group.replay.is_none() {
+            "No change was tested.".to_owned()
+        } else {
+            format!("No change was tested. `{}` on the replay file searches for one.", command(["explain"]))
+        };
+        vec![Remedy::plain(text)]
     }
 
     /// Returns the group of a case's failure.
@@ -290,8 +313,10 @@ fn write_group(out: &mut String, report: &Report<'_>, group: &Group, dir: Option
     if let Some(class) = report.classes.get(&group.smallest) {
         let _ = writeln!(out, "  class   {}", class.text());
     }
-    for fix in report.fixes.get(&group.smallest).into_iter().flatten() {
-        let _ = writeln!(out, "  fix     {fix}");
+    for (label, lines) in report.remedies(group).iter().flat_map(|fix| fix.rows("")) {
+        for line in lines {
+            let _ = writeln!(out, "  {:<7} {line}", label.to_lowercase());
+        }
     }
     if let Some(reason) = case.refusal() {
         let _ = writeln!(out, "  bugs    {reason}");
@@ -332,6 +357,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         .groups
         .iter()
         .map(|group| {
+            let fixes = report.fixes.get(&group.smallest);
             json!({
                 "law": group.law,
                 "signature": group.signature,
@@ -342,7 +368,8 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
                 "what": group.what,
                 "cause": report.causes.get(&group.smallest),
                 "class": report.classes.get(&group.smallest),
-                "fixes": report.fixes.get(&group.smallest),
+                "fixes": fixes.map(|fixes| Vec::from_iter(fixes.iter().map(|fix| &fix.text))),
+                "tested_fix": fixes.and_then(|fixes| fixes.iter().find_map(Remedy::details)),
                 "not_allowed": report.results[&group.smallest].refusal(),
                 "extent": report.extents.get(&group.smallest),
                 "replay": group.replay,

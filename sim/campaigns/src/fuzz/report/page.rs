@@ -134,7 +134,9 @@ fn failure(group: &Group, report: &Report<'_>, dir: &Path) -> FailureKind {
     let mut what = format!("{}\n", report.results[&group.smallest].printed(&group.what));
     rows(&mut what, "Cause", report.causes.get(&group.smallest).cloned());
     rows(&mut what, "Class", report.classes.get(&group.smallest).map(Classification::text));
-    rows(&mut what, "Fix", report.fixes.get(&group.smallest).into_iter().flatten().cloned());
+    for (label, lines) in report.remedies(group).iter().flat_map(|fix| fix.rows("")) {
+        rows(&mut what, label, lines);
+    }
     rows(&mut what, "Bugs", report.results[&group.smallest].refusal().map(str::to_owned));
     FailureKind { law: title(group, report), what, seeds: group.seeds, commands }
 }

@@ -1,8 +1,10 @@
 //! The reruns that explain a campaign's failures. Each finished stage is stored, so a resumed campaign skips it.
 
 use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
+use faultline_audit_core::advice::Origin;
 use faultline_report::rerun::Budget;
 use faultline_report::result::gates::Gates;
 use serde::de::DeserializeOwned;
@@ -10,6 +12,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::minimal::Minimal;
+use super::other_seeds::OtherSeeds;
+use super::remedy::Remedy;
 use super::{Report, causes};
 use crate::fuzz::extent::Extent;
 use crate::fuzz::findings::Group;
@@ -42,6 +46,8 @@ pub struct Reruns<'a> {
     pub results: &'a BTreeMap<u64, ScoredCase>,
     /// The gates that a fix must meet.
     pub gates: Gates,
+    /// The user's files, which the edits of a fix name.
+    pub origin: &'a dyn Origin,
     /// The bounds on the reruns for fixes.
     pub budget: Budget,
     /// The replay files of the failures.
@@ -57,11 +63,12 @@ pub struct Reruns<'a> {
 impl Reruns<'_> {
     /// Adds the causes, extents, classes and fixes to the report, as far as they get before an interrupt.
     pub fn explain(&mut self, report: &mut Report<'_>) {
-        let Self { results, gates, budget, replays, jobs, .. } = *self;
+        let Self { results, gates, origin, budget, replays, jobs, .. } = *self;
         let groups = &report.summary.groups;
         let inputs = self.inputs(groups);
         for (seed, explained) in self.stage("causes", &inputs, || causes::of_violations(groups, replays, jobs)) {
             report.causes.entry(seed).or_insert(explained.cause);
+            report.fixes.extend(explained.fix.map(|fix| (seed, vec![Remedy::plain(fix)])));
             report.classes.extend(explained.class.map(|class| (seed, class)));
         }
 
@@ -73,19 +80,32 @@ impl Reruns<'_> {
         });
         report.extents = extents.into_iter().map(|(seed, hosts, sites)| (seed, Extent { hosts, sites })).collect();
 
-        let inputs = json!([inputs, {"runs": budget.runs, "events": budget.events}]);
+        let this_build = faultline_report::build_identity();
+        let repeatable =
+            Vec::from_iter(results.keys().copied().filter(|seed| report.provenance.build(*seed) == this_build));
+        let seeds = OtherSeeds { spec: report.spec, results, repeatable: &repeatable, gates: &gates, origin, replays };
+        let inputs = json!([
+            inputs,
+            {"runs": budget.runs, "events": budget.events, "seeds": repeatable.len(), "files": digest(origin)},
+        ]);
         // The first block has the fix for its headline's group, which need not be among the largest.
         let lead = report.impacts.lead_group(groups);
         let mut groups = Vec::from_iter(groups);
         groups.sort_by_key(|group| Some(*group) != lead);
         let mut beside_limit = Vec::from_iter(groups.iter().map(|group| group.smallest));
         beside_limit.retain(|seed| report.impacts.gate_beside(&results[seed]).is_some());
-        let advise = || causes::fixes(&groups, &beside_limit, results, &gates, budget, replays, jobs);
+        let advise = || causes::fixes(&groups, &beside_limit, seeds, budget, jobs);
         for (seed, advised) in self.stage("fixes", &inputs, advise) {
             if let (Some(of_stall), Some(cause)) = (advised.stall_cause, report.causes.get_mut(&seed)) {
                 *cause = format!("{of_stall} {cause}");
             }
-            report.fixes.extend(advised.fixes.map(|fixes| (seed, fixes)));
+            if let Some(mut fixes) = advised.fixes {
+                // The fix for a missed limit precedes the upgrade for a violation.
+                let mut upgrades = report.fixes.remove(&seed).unwrap_or_default();
+                upgrades.retain(|upgrade| fixes.iter().all(|fix| fix.text != upgrade.text));
+                fixes.append(&mut upgrades);
+                report.fixes.insert(seed, fixes);
+            }
             report.classes.extend(advised.class.map(|class| (seed, class)));
         }
     }
@@ -164,6 +184,15 @@ impl Reruns<'_> {
             self.errors.push(failure);
         }
     }
+}
+
+/// Identifies the user's files, since a stored edit names a line of one. Only the same build compares the result.
+fn digest(origin: &dyn Origin) -> String {
+    let mut hasher = DefaultHasher::new();
+    for file in origin.files() {
+        (&file.name, &file.text).hash(&mut hasher);
+    }
+    format!("{:016x}", hasher.finish())
 }
 
 fn write(path: &Path, stored: &impl Serialize) -> Result<(), String> {

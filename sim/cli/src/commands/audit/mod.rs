@@ -87,6 +87,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
     }
     let mut report = Report::analyse(input, &request).map_err(Failure::Input)?;
     (report.policy, report.gates) = (invocation.policy.clone(), *gates);
+    report.budget = crate::output::reruns::budget(report.budget)?;
     let failures = report.failures();
     if let Some(wanted) = &args.show {
         return show(&failures, wanted);

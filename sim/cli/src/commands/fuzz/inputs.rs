@@ -71,6 +71,17 @@ impl Inputs {
         changed
     }
 
+    /// Returns the path and text of each of these stored inputs that is a file here, and has not changed.
+    pub(crate) fn unchanged_files(&self) -> Vec<(String, String)> {
+        let mut files = Vec::new();
+        for (name, stored) in self.sha256.iter().filter(|(name, _)| !self.is_unverified && Path::new(name).is_file()) {
+            // A merge may run on another machine, where a file that cannot be read is as good as missing.
+            let bytes = disk::read(Path::new(name)).ok().filter(|bytes| Some(hash(bytes)) == *stored);
+            files.extend(bytes.and_then(|bytes| String::from_utf8(bytes).ok()).map(|text| (name.clone(), text)));
+        }
+        files
+    }
+
     /// Returns the names of these inputs that `stored` lacks.
     pub(super) fn missing_from(&self, stored: &Self) -> Vec<&str> {
         self.sha256.keys().filter(|name| !stored.sha256.contains_key(*name)).map(String::as_str).collect()

@@ -67,7 +67,7 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
     if !args.show && !args.kubernetes.print_job {
         stale::withdraw(&args.outputs)?;
     }
-    let mut request = request(args, more, gates, invocation)?;
+    let (mut request, censuses) = request(args, more, gates, invocation)?;
     request.resume(args.outputs.out.as_deref(), args.scenario(), &args.cluster, &args.changes, invocation)?;
     let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
@@ -92,6 +92,10 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
     invocation.jars.start(&swarm.base, &Schedule::default(), jobs)?;
     let session = RefCell::new(Session::new(&args.outputs, &request, &swarm.base, time, *gates, jobs)?);
     session.borrow_mut().is_verbose = more.verbose;
+    // Generated clusters replace the user's.
+    if !spec.configuration.is_generated() {
+        session.borrow_mut().sources = args.cluster.origin(args.scenario(), &censuses, invocation)?;
+    }
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();
@@ -157,8 +161,13 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
     }
 }
 
-/// Builds the campaign that the flags ask for.
-fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates, invocation: &Invocation) -> Result<Request, Failure> {
+/// Builds the campaign that the flags ask for, and returns it with the census of each imported cluster.
+fn request(
+    args: &FuzzArgs,
+    more: &SubjectArgs,
+    gates: &Gates,
+    invocation: &Invocation,
+) -> Result<(Request, Vec<Census>), Failure> {
     let usual = invocation.jars.default_scenario(DEFAULT_SCENARIO);
     let is_migration = args.profile == MIGRATION_PROFILE;
     let (mut scenario, mut censuses) = if args.scenario().is_none() && !args.cluster.has_files(invocation) {
@@ -215,7 +224,7 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates, invocation: &Invo
             .map_err(Failure::Input)?;
     }
     invocation.jars.host(&mut scenario)?;
-    let census = censuses.into_iter().next().unwrap_or_else(|| Census::of(&scenario));
+    let census = censuses.first().cloned().unwrap_or_else(|| Census::of(&scenario));
     let Subject { scenario, configuration, options, given_settings, implied, notice } =
         Subject::choose((args, more), profile, scenario, census, gates, invocation)?;
     if args.keep_schedule && scenario.faults.is_empty() {
@@ -248,7 +257,8 @@ fn request(args: &FuzzArgs, more: &SubjectArgs, gates: &Gates, invocation: &Invo
     };
     check_shard(&spec)?;
     let origin = Origin::of(&spec, args.scenario(), &args.cluster, invocation)?;
-    Ok(Request { origin, repeat: Repeat::new(args, &spec, &implied, invocation), spec, notice, inputs: None })
+    let repeat = Repeat::new(args, &spec, &implied, invocation);
+    Ok((Request { origin, repeat, spec, notice, inputs: None }, censuses))
 }
 
 /// Gives the unread settings their favourable values, as the audit does, so that a failure holds whatever they are.

@@ -8,10 +8,9 @@ use std::sync::mpsc;
 use std::thread::JoinHandle;
 
 use clap::Args;
-use faultline_gateway::session::Session;
+use faultline_gateway::session::{Recording, Session};
 use faultline_harness::fixture::{Answer, Ending, Error, Rules, Test};
 use faultline_report::result::gates::Gates;
-use faultline_run::run::live::Recording;
 use faultline_types::id::FaultId;
 use faultline_types::time::Span;
 use serde_json::json;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_audit_core::advice::real_clients::Library;
 use faultline_types::id::{BrokerId, Group, Topic};
 use faultline_types::kafka::group::messages::{GroupRequest, GroupResponse};
 use faultline_types::kafka::protocol::{self as model, Request, Response};
@@ -40,6 +41,10 @@ fn api_keys(versions: &Versions) -> ApiVersionsResponse {
 }
 
 pub(super) fn api_versions(codec: &mut Codec, header: &Header, request: ApiVersionsRequest) -> Call {
+    if let Some(library) = Library::named(&request.client_software_name) {
+        codec.libraries.insert(header.caller.client, library);
+    }
+
     // KIP-1242: the client expected another server at this address.
     if request.cluster_id.is_some_and(|id| *id != *codec.cluster_id || request.node_id != header.caller.broker.0) {
         let error = ResponseError::RebootstrapRequired.code();

@@ -174,6 +174,7 @@ impl Session {
         let mut reruns = Reruns {
             results: &self.results,
             gates,
+            origin: &self.sources,
             budget,
             replays,
             jobs,

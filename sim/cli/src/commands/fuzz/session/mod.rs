@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use faultline_analysis::timeline::many;
+use faultline_audit::Files;
 use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
 use faultline_campaigns::fuzz::report::notices;
@@ -59,6 +60,8 @@ pub(crate) struct Session {
     sampling: Vec<String>,
     /// Whether the text report has those notes.
     pub(crate) is_verbose: bool,
+    /// The user's files, which the edits of a fix name.
+    pub(crate) sources: Files,
     /// Warnings about the cluster's settings.
     warnings: Vec<String>,
     not_simulated: Vec<String>,
@@ -172,6 +175,7 @@ impl Session {
             notices: notices::limits(spec, base).into_iter().chain(request.notice.clone()).collect(),
             sampling: notices::sampling(spec, base),
             is_verbose: false,
+            sources: Files::default(),
             warnings,
             not_simulated: answer::not_simulated(base),
             limits,
