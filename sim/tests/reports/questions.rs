@@ -89,8 +89,9 @@ fn a_known_bug_gets_its_workaround() {
 fn an_operator_stops_a_leader_that_is_cut_off_from_its_followers() {
     let cut = "run @base-kraft.yaml --fault 'cut k1 k2,k3 for 3m'";
     assert_contains(&working_fix(&format!("{cut} --max-outage 35s")), &["Stop the leader of orders-0", "offline"]);
-    let report = sim(&format!("{cut} --max-outage 35s"), true, 1);
-    assert_contains(&report, &["A failure beyond what the cluster was designed for: Kafka does not replace a leader"]);
+    let report = sim(&format!("{cut} --max-outage 35s -v"), true, 1);
+    line_with(&report, &["  Class ", "Kafka does not replace a leader", "but one setting makes the same faults pass"]);
+    line_with(&report, &["Set acks=1", "It gives up durability: the crash of a leader can then lose acknowledged"]);
 
     // The controlled shutdown ends the stall, and no timeout does.
     let report = sim(&format!("{cut} --seed 1 --fault 'stop broker1 at 20s for 170s'"), false, 0);

@@ -48,12 +48,12 @@ fn a_fix_changes_the_override_of_the_topic_and_states_its_price() {
     let report = run(OVERRIDE, "");
     let overrides = ["topic.stock.unclean.leader.election.enable=false", "topic.stock.min.insync.replicas=2"];
     assert_eq!(report.all("fix", "set"), overrides.map(|it| json!([it])));
-    assert_contains(&report.all("fix", "risks")[1].to_string(), &["with 2 replicas", "add a third first"]);
+    assert_contains(&report.all("fix", "price")[1].to_string(), &["be stopped without stopping writes to stock"]);
     for cause in report.causes("lost_records", "text") {
         assert_contains(&cause, &["an override of topic stock"]);
     }
     for fix in report.causes("lost_records", "fix") {
-        assert_contains(&fix, &["on topic stock", "lost records 400 -> 0", "Price: write outage 10 s -> "]);
+        assert_contains(&fix, &["on topic stock", "lost records 400 -> 0", "writes stall for ", "instead of 10 s"]);
     }
     assert_eq!(report.0[1]["type"], "headline");
 }

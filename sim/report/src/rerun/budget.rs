@@ -1,10 +1,23 @@
 //! Bounds reruns by their number and their events. Wall-clock time would make a report depend on the machine.
 
+use std::cell::RefCell;
 use std::ops::ControlFlow;
 
 use faultline_engine::kernel::Observer;
 use faultline_run::guard::guard;
 use faultline_run::run::{Finished, Run};
+
+thread_local! {
+    static LISTENER: RefCell<Option<Box<dyn Fn()>>> = const { RefCell::new(None) };
+}
+
+/// Does `work`, and calls `listener` whenever this thread starts a rerun meanwhile.
+pub fn with_progress<T>(listener: impl Fn() + 'static, work: impl FnOnce() -> T) -> T {
+    let outer = LISTENER.replace(Some(Box::new(listener)));
+    let done = work();
+    LISTENER.set(outer);
+    done
+}
 
 /// The work that reruns may still do.
 #[derive(Clone, Copy, Debug)]
@@ -58,6 +71,8 @@ impl Budget {
         }
 
         self.runs -= 1;
+        LISTENER.with_borrow(|listener| listener.iter().for_each(|listener| listener()));
+
         let limit = self.events;
         let finished = guard(|| {
             begin().finish(watcher, &mut |checkpoint| {

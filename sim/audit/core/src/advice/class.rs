@@ -12,6 +12,7 @@ use faultline_scenario::deployment::Deployment;
 use faultline_types::time::{Instant, Span};
 
 use super::Fix;
+use super::candidates::Stage;
 use super::figure::Figure;
 use super::goal::Goal;
 use super::tolerance::{Excess, Failures};
@@ -237,7 +238,7 @@ pub(super) fn is_of_stalls(figure: Figure) -> bool {
 
 /// Returns the class that a tested change of the configuration proves: it passes, or meets one of the `missed` limits.
 pub(super) fn by_fix(found: &[Fix], missed: &[Figure]) -> Option<Classification> {
-    let mut changes = found.iter().filter(|fix| fix.change.is_of_configuration());
+    let mut changes = found.iter().filter(|fix| fix.stage == Stage::Cause && fix.change.is_of_configuration());
     if let Some(fix) = changes.clone().find(|fix| fix.unmet.is_empty()) {
         let seeds = if fix.is_marginal || fix.other_seeds == 0 {
             "this seed".to_owned()
@@ -284,8 +285,7 @@ pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
             (Class::BeyondDesign, evidence.to_owned())
         }
         Reason::StrandedLeader => {
-            let evidence = "Kafka does not replace a leader that cannot serve as long as it keeps its session, and no \
-                            single setting makes the run pass";
+            let evidence = "Kafka does not replace a leader that cannot serve as long as it keeps its session";
             (Class::BeyondDesign, evidence.to_owned())
         }
         Reason::LostSource(site) => (

@@ -291,7 +291,7 @@ fn failures(subject: &Subject) -> Vec<(Routine, Failure)> {
 }
 
 /// Describes the guarantees that a change gives up. No single failure of a healthy cluster need show their loss.
-fn lost_durability(before: &Subject, after: &Subject) -> Vec<String> {
+pub(super) fn lost_durability(before: &Subject, after: &Subject) -> Vec<String> {
     let [mut acks, mut copies, mut elections] = [const { Vec::new() }; 3];
     let earlier: BTreeMap<&str, _> = before.census.topics.iter().map(|topic| (topic.name.as_str(), topic)).collect();
     for new in &after.census.topics {

@@ -1,7 +1,7 @@
 //! The figures by which a rerun is compared with the original run. Lower is better for all of them.
 
 use faultline_analysis::impact::{Cause, STALL, Symptom};
-use faultline_analysis::timeline::grouped;
+use faultline_analysis::timeline::{grouped, many};
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
 use faultline_report::result::{Kind, RunResult, harm, open_outages, stated, survival, troubles};
 use faultline_report::text::numbers;
@@ -36,6 +36,7 @@ pub(super) enum Figure {
     CrashLoops,
     CutShutdowns,
     Duplicates,
+    RereadRecords,
     SplitBrainNs,
     MissedExpectations,
     LatencyP50Ns,
@@ -61,7 +62,7 @@ pub(super) struct Shift {
 
 impl Figure {
     /// All figures, the most severe first.
-    pub(super) const ALL: [Self; 17] = [
+    pub(super) const ALL: [Self; 18] = [
         Self::Violations,
         Self::LostRecords,
         Self::SkippedRecords,
@@ -76,10 +77,15 @@ impl Figure {
         Self::CrashLoops,
         Self::CutShutdowns,
         Self::Duplicates,
+        Self::RereadRecords,
         Self::SplitBrainNs,
         Self::MissedExpectations,
         Self::LatencyP50Ns,
     ];
+
+    /// The figures that are graver than any wait, the most severe first.
+    pub(super) const DAMAGE: [Self; 4] =
+        [Self::Violations, Self::LostRecords, Self::SkippedRecords, Self::NotRecovered];
 
     /// Returns the figure that measures a symptom; `None` if no setting is tried for it.
     pub(super) const fn measuring(symptom: Symptom) -> Option<Self> {
@@ -95,9 +101,8 @@ impl Figure {
             Symptom::FailedTransactions => Self::FailedTransactions,
             Symptom::FatalProducerError => Self::FatalErrors,
             Symptom::Duplicates => Self::Duplicates,
-            Symptom::FailedStep | Symptom::UnsettledPartitions | Symptom::SplitBrain | Symptom::MetadataStall => {
-                return None;
-            }
+            Symptom::SplitBrain => Self::SplitBrainNs,
+            Symptom::FailedStep | Symptom::UnsettledPartitions | Symptom::MetadataStall => return None,
         })
     }
 
@@ -141,6 +146,7 @@ impl Figure {
             Self::CrashLoops => troubles(result).iter().filter(|it| it.is_crash_loop()).count() as u64,
             Self::CutShutdowns => troubles(result).iter().filter(|it| it.is_cut_short()).count() as u64,
             Self::Duplicates => impact.duplicates,
+            Self::RereadRecords => impact.reread_records,
             Self::SplitBrainNs => impact.split_brain.as_ns(),
             Self::MissedExpectations => failures(Kind::Expectation),
             Self::LatencyP50Ns => impact.summary.latency_p50_ns.as_ns(),
@@ -257,6 +263,7 @@ impl Shift {
             Figure::CrashLoops => "crash loops",
             Figure::CutShutdowns => "shutdowns cut short",
             Figure::Duplicates => "duplicates",
+            Figure::RereadRecords => "records read again",
             Figure::SplitBrainNs => "split brain",
             Figure::MissedExpectations => "missed expectations",
             Figure::LatencyP50Ns => "median write latency",
@@ -264,13 +271,50 @@ impl Shift {
             Figure::UnavailablePpm => "availability",
         };
 
+        let [before, after] = self.values();
+        format!("{label} {before} -> {after}")
+    }
+
+    /// Formats a rise as a clause: `writes stall for 60 s instead of 11 s`.
+    pub(super) fn clause(&self) -> String {
+        let [before, after] = self.values();
+        let count = |noun| many(self.after, noun);
+        let effect = match self.figure {
+            Figure::NotRecovered => return "the cluster does not recover".to_owned(),
+            Figure::Violations => return "an invariant is violated".to_owned(),
+            Figure::LostRecords | Figure::LostEverywhere | Figure::LostCopies => {
+                format!("the cluster loses {}", count("acknowledged record"))
+            }
+            Figure::SkippedRecords => format!("consumers skip {}", count("record")),
+            Figure::RereadRecords => format!("consumers read {} again", count("record")),
+            Figure::WriteOutageNs | Figure::OutsideOutageNs => format!("writes stall for {after}"),
+            Figure::ReadOutageNs => format!("reads stall for {after}"),
+            Figure::LsoStallNs => format!("read_committed consumers are blocked for {after}"),
+            Figure::FailedSends => format!("producers give up on {}", count("send")),
+            Figure::FailedTransactions => format!("producers give up on {}", count("transaction")),
+            Figure::FatalErrors => format!("producers get {}", count("fatal error")),
+            Figure::FailedSteps => format!("the operator cannot complete {}", count("step")),
+            Figure::CrashLoops => format!("the brokers have {}", count("crash loop")),
+            Figure::CutShutdowns => format!("the supervisor cuts {} short", count("shutdown")),
+            Figure::Duplicates => format!("the logs get {}", count("duplicate")),
+            Figure::SplitBrainNs => format!("two controllers are active for {after}"),
+            Figure::MissedExpectations => format!("the scenario misses {}", count("expectation")),
+            Figure::LatencyP50Ns => format!("the median write takes {after}"),
+            Figure::LatencyP99Ns => format!("one write in a hundred takes {after}"),
+            Figure::UnavailablePpm => format!("the availability is {after}"),
+        };
+        if self.before == 0 { effect } else { format!("{effect} instead of {before}") }
+    }
+
+    /// Formats the values before and after.
+    fn values(&self) -> [String; 2] {
         let show = |value, is_open| match self.figure.resolution() {
             Some(_) => stated::outage(Span::from_ns(value), is_open),
             None if self.figure == Figure::UnavailablePpm => numbers::percent(ALL_PPM - value),
             None if is_open => format!("at least {}", grouped(value)),
             None => grouped(value),
         };
-        format!("{label} {} -> {}", show(self.before, self.is_open[0]), show(self.after, self.is_open[1]))
+        [show(self.before, self.is_open[0]), show(self.after, self.is_open[1])]
     }
 }
 

@@ -11,7 +11,10 @@ use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
 use super::Instructions;
-use super::figure::Shift;
+use super::candidates::Stage;
+use super::confirm::TIMINGS;
+use super::everyday::SideEffects;
+use super::figure::{Figure, Shift};
 use super::setting::{Change, Setting, instruction};
 
 /// A change that helped in a rerun.
@@ -21,25 +24,68 @@ pub(super) struct Fix {
     pub(super) change: Change,
     /// The edits and commands that make the change.
     pub(super) instructions: Instructions,
+    /// The stage of the search that proposed it.
+    pub(super) stage: Stage,
     /// The scenario before the change.
     pub(super) scenario: Arc<Scenario>,
     /// The rerun with the change.
     pub(super) changed: Plan,
-    /// Number of other seeds with which it helped too.
+    /// Number of other timings with which it was run.
     pub(super) other_seeds: u64,
     /// The figures that fell, starting with the one that the fix is for.
     pub(super) gains: Vec<Shift>,
     pub(super) costs: Vec<Shift>,
+    /// All figures, in the order of [`Figure::ALL`].
+    pub(super) figures: Vec<Shift>,
+    pub(super) side_effects: SideEffects,
     /// The limits with which the command fails after the change.
     pub(super) unmet: Vec<String>,
-    /// Whether it makes the command pass with this seed, but not with every other one.
+    /// Whether it makes the command pass with this seed, but not with every other timing.
     pub(super) is_marginal: bool,
+    /// Whether the command still fails under the faults that some other seed generates.
+    pub(super) fails_other_faults: bool,
 }
 
 impl Fix {
-    /// Returns whether the command passed with every seed that was tried, and that was more than one.
+    /// Returns whether the failed command passed with every timing, as far as the budget allowed any.
     pub(super) fn always_passes(&self) -> bool {
         self.unmet.is_empty() && !self.is_marginal && self.other_seeds > 0
+    }
+
+    /// Returns whether the budget allowed all the timings that a pass takes.
+    pub(super) const fn is_confirmed(&self) -> bool {
+        self.other_seeds >= TIMINGS
+    }
+
+    /// Returns whether it gives up records, durability, quick failovers or the stop of a broker.
+    pub(super) fn is_harmful(&self) -> bool {
+        let loses_records = |cost: &Shift| matches!(cost.figure, Figure::LostRecords | Figure::SkippedRecords);
+        self.stage == Stage::TradeOff
+            || self.side_effects.stops_writes
+            || !self.side_effects.durability.is_empty()
+            || self.costs.iter().any(loses_records)
+    }
+
+    /// Returns whether it solves the problem dependably and without harm, so that the search may end.
+    pub(super) fn is_sound(&self) -> bool {
+        self.unmet.is_empty() && !self.is_marginal && !self.is_harmful()
+    }
+
+    /// Counts the parts of its price.
+    pub(super) fn drawbacks(&self) -> usize {
+        self.costs.len() + self.risks().len() + self.side_effects.price().len()
+    }
+
+    /// Returns what becomes worse, as sentences: in the everyday failures, in the reruns, and beyond any simulation.
+    pub(super) fn price(&self) -> Option<String> {
+        let mut sentences = self.side_effects.price();
+        match &Vec::from_iter(self.costs.iter().map(Shift::clause))[..] {
+            [] => {}
+            [only] => sentences.push(format!("Under these faults, {only}.")),
+            [first @ .., last] => sentences.push(format!("Under these faults, {}, and {last}.", first.join(", "))),
+        }
+        sentences.extend(self.risks().iter().map(|risk| sentence(risk)));
+        if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
     }
 
     /// Returns the `--set` arguments, if they make the whole change.
@@ -53,8 +99,7 @@ impl Fix {
 
     pub(super) fn text(&self) -> String {
         let Change { settings, layout, throttle, sequence, action } = &self.change;
-        let flag = |setting: &Setting| format!("--set {}={}", quoted([&setting.key]), quoted([&setting.value]));
-        let mut flags = Vec::from_iter(settings.iter().map(flag));
+        let mut flags = Vec::from_iter(settings.iter().map(Setting::flag));
         if let Some(action) = action {
             flags.push(format!("--fault {}", quoted([&action.phrase])));
         }
@@ -76,13 +121,12 @@ impl Fix {
         let mut text = format!("{} {rerun}: {}.", instruction(&self.change, &self.scenario), gains.join(", "));
         if !self.unmet.is_empty() {
             text += &format!(" It still misses {}.", self.unmet.join(" and "));
-        } else if self.is_marginal {
+        } else if self.is_marginal || self.fails_other_faults {
             text += " That passes with this seed, but not with every other.";
         }
 
-        let costs: Vec<String> = self.costs.iter().map(Shift::text).chain(self.risks()).collect();
-        if !costs.is_empty() {
-            text += &format!(" Price: {}.", costs.join(", "));
+        if let Some(price) = self.price() {
+            text += &format!(" Price: {price}");
         }
         text
     }
@@ -103,6 +147,9 @@ impl Fix {
             "gains": self.gains,
             "costs": self.costs,
             "risks": self.risks(),
+            "everyday": self.side_effects.comparisons,
+            "blocks_stops": self.side_effects.blocks_stops,
+            "price": self.price(),
             "text": self.text(),
         });
         for (name, value) in self.instructions.json() {
@@ -110,4 +157,14 @@ impl Fix {
         }
         line
     }
+}
+
+/// Makes a sentence of a clause. One that starts with the name of a setting keeps its case.
+pub fn sentence(clause: &str) -> String {
+    let mut text = format!("{clause}.");
+    let is_word = clause.split(' ').next().is_some_and(|first| !first.contains(['=', '.', '_']));
+    if let Some(first) = text.get_mut(..1).filter(|_| is_word) {
+        first.make_ascii_uppercase();
+    }
+    text
 }

@@ -48,6 +48,15 @@ impl Goal {
         !self.gates.rejects(result.status())
     }
 
+    /// Returns whether a run with a change counts against it. If the command passes already, the expectations that fail
+    /// are those that describe the warning, such as the split brain that a scenario demonstrates.
+    pub(super) fn is_failed(&self, result: &RunResult) -> bool {
+        if self.is_red {
+            return !self.is_met(result);
+        }
+        !result.missed_gates().is_empty() || Figure::Violations.of(result) > 0
+    }
+
     /// Returns the highest value that the user allows, if there is one.
     fn stated(&self, figure: Figure) -> Option<u64> {
         self.limits.iter().filter(|(limited, _)| *limited == figure).map(|(_, limit)| *limit).min()
@@ -78,9 +87,8 @@ impl Goal {
 
     /// Returns the figures that need a fix. That of the finding that decides the status comes first.
     pub(super) fn missed(&self, result: &RunResult) -> Vec<Figure> {
-        let is_violated = Figure::Violations.of(result) > 0;
         let mut all = Vec::new();
-        if is_violated {
+        if Figure::Violations.of(result) > 0 {
             all.push(Figure::Violations);
         }
 
@@ -106,27 +114,30 @@ impl Goal {
             }
         }
 
-        // Liveness invariants fail through the stalls that the warnings describe.
-        if !self.is_red || self.gates.limits.fail_on_degraded || is_violated {
-            let figures =
-                result.causes.iter().chain(&result.impact.causes).flat_map(|cause| Figure::of_cause(cause, result));
+        if !self.is_red || self.gates.limits.fail_on_degraded {
             // Duplicates are no warning, so they fail a command only through their own limit or an invariant.
-            let matters = |figure: &Figure| *figure != Figure::Duplicates || !self.is_red || is_violated;
-            all.extend(figures.filter(|figure| matters(figure) && figure.exceeds(figure.tolerated(), result)));
-            all.extend([Figure::CrashLoops, Figure::CutShutdowns].into_iter().filter(|figure| figure.of(result) > 0));
+            all.extend(Self::warnings(result).into_iter().filter(|it| *it != Figure::Duplicates || !self.is_red));
         }
-        // A split brain is a warning, although no client need have waited for it.
-        if self.is_red && self.gates.limits.fail_on_degraded && Figure::SplitBrainNs.of(result) > 0 {
-            all.push(Figure::SplitBrainNs);
-        }
+        distinct(all)
+    }
 
-        let mut distinct = Vec::new();
-        for figure in all {
-            if !distinct.contains(&figure) {
-                distinct.push(figure);
-            }
-        }
-        distinct
+    /// Returns the figures that exceed what is tolerated, in the order of their causes.
+    pub(super) fn warnings(result: &RunResult) -> Vec<Figure> {
+        let causes = result.causes.iter().chain(&result.impact.causes);
+        let mut all = Vec::from_iter(causes.flat_map(|cause| Figure::of_cause(cause, result)));
+        all.extend([Figure::CrashLoops, Figure::CutShutdowns]);
+
+        // A longer deadline hides the sends that failed during a split brain, and leaves that as it is.
+        let of_deadline = |figure: &Figure| matches!(figure, Figure::FailedSends | Figure::FailedTransactions);
+        all.insert(all.iter().position(of_deadline).unwrap_or(all.len()), Figure::SplitBrainNs);
+        all.retain(|figure| figure.exceeds(figure.tolerated(), result));
+        distinct(all)
+    }
+
+    /// Returns those of the `warnings` that the headline is about: the first, and any other with the first cause.
+    pub(super) fn headline(warnings: &[Figure], result: &RunResult) -> Vec<Figure> {
+        let of_cause = result.causes.iter().take(1).flat_map(|cause| Figure::of_cause(cause, result));
+        warnings.iter().copied().take(1).chain(of_cause).collect()
     }
 
     /// Names the limits with which a rerun fails the command.
@@ -142,6 +153,16 @@ impl Goal {
         }
         if gates.is_empty() { vec!["an expectation of the scenario".to_owned()] } else { gates }
     }
+}
+
+fn distinct(figures: Vec<Figure>) -> Vec<Figure> {
+    let mut distinct = Vec::new();
+    for figure in figures {
+        if !distinct.contains(&figure) {
+            distinct.push(figure);
+        }
+    }
+    distinct
 }
 
 /// Converts an expectation into an upper limit, if the adviser compares its figure.
@@ -161,6 +182,7 @@ fn limit_of(expected: &FigureBound) -> Option<(Figure, u64)> {
         expect::Figure::CutShutdowns => Figure::CutShutdowns,
         expect::Figure::SkippedRecords => Figure::SkippedRecords,
         expect::Figure::Duplicates => Figure::Duplicates,
+        expect::Figure::RereadRecords => Figure::RereadRecords,
         expect::Figure::FailedSends => Figure::FailedSends,
         expect::Figure::SplitBrain => Figure::SplitBrainNs,
         expect::Figure::LsoStall => Figure::LsoStallNs,

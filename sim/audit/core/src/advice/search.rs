@@ -1,49 +1,29 @@
-//! Reruns candidate changes, one at a time and then combined, and keeps those that also help with other seeds.
+//! The search for fixes: it takes the candidates in rounds, tests each in the same way, and stops at a sound one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use std::sync::Arc;
 
-use faultline_analysis::impact::{CauseId, Recorder};
-use faultline_engine::kernel::waits::Inspecting;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::{Budget, Untested};
-use faultline_report::rerun::bugs::plan_without;
-use faultline_report::result::{RunResult, class};
+use faultline_report::result::gates::are_measured;
+use faultline_report::result::{RunResult, class, open_outages};
 use faultline_run::run::Finished;
-use faultline_scenario::{Scenario, Seeds};
 use faultline_types::defect::Defect;
 
-use super::candidates::{self, Candidate};
-use super::experiments::{self, Classified};
+use super::candidates::{self, Candidate, Proposal, Stage};
+use super::confirm::{Baselines, Rejection};
+use super::experiments::Classified;
 use super::figure::Figure;
 use super::goal::Goal;
 use super::setting::Change;
-use super::{Fix, Fixes, Origin, action, apply, sequence};
+use super::trial::{Rerun, Trial};
+use super::{Fix, Fixes, Origin, action, ranking, sequence};
 
-/// Maximum number of changes in one fix.
-const MAX_COMBINED: usize = 4;
-/// Number of candidates from which each further change is chosen.
-const ALTERNATIVES: usize = 2;
-
-/// Settings that another one requires, or without which it would be unsafe.
-const COMPANIONS: [&str; 4] = ["heartbeat.interval.ms", "min.insync.replicas", "acks", "max.in.flight"];
-
-/// Number of other seeds with which a fix is run.
-const OTHER_SEEDS: u64 = 2;
-
-/// A finished rerun.
-pub(super) struct Rerun {
-    pub(super) plan: Plan,
-    pub(super) result: RunResult,
-}
-
-/// Changes with the result of applying them all.
-#[derive(Clone)]
-pub(super) struct Trial {
-    parts: Vec<Candidate>,
-    pub(super) rerun: Rc<Rerun>,
-}
+/// Factor by which the search may exceed its number of reruns if the command fails. Its class takes a test of about 20
+/// single settings, and one that passes takes further seeds.
+const RED_RUNS: u32 = 3;
+/// The same for the events.
+const RED_EVENTS: u64 = 5;
 
 /// The original run, and the reruns made so far.
 pub(super) struct Search<'a> {
@@ -54,13 +34,22 @@ pub(super) struct Search<'a> {
     pub(super) goal: Goal,
     pub(super) budget: Budget,
     /// The bugs that are off in every rerun. A change of settings would restore those of the version.
-    fixed: &'a [Defect],
+    pub(super) fixed: &'a [Defect],
     /// The reruns by their edits.
-    reruns: BTreeMap<BTreeSet<String>, Result<Rc<Rerun>, Untested>>,
+    pub(super) reruns: BTreeMap<BTreeSet<String>, Result<Rc<Rerun>, Untested>>,
+    pub(super) baselines: Baselines,
+    /// The changes that passed every test.
+    pub(super) found: Vec<Fix>,
+    /// The changes that helped with the run's own seed only, by their edits.
+    rejected: BTreeMap<BTreeSet<String>, Rejection>,
+    /// The keys of the single settings that were rerun.
+    pub(super) singles: BTreeSet<String>,
+    /// The reason why a candidate stayed untested, if one did.
+    pub(super) gap: Option<Untested>,
 }
 
-/// Searches the changes with which the command passes. If there are none, or if it passes already, searches a fix for
-/// each figure that is too high. Then classifies a run that fails its command.
+/// Searches the changes with which the command passes, or a fix for each warning if it passes already. Then classifies
+/// a run that fails its command.
 pub(super) fn search(
     origin: &dyn Origin,
     plan: &Plan,
@@ -71,68 +60,52 @@ pub(super) fn search(
 ) -> Fixes {
     let goal = Goal::new(&plan.scenario, *result.gates(), result.status());
     // The other figures end at a violation that stopped the run, so they cannot be compared.
-    let targets = if finished.judgement.ended_early { vec![Figure::Violations] } else { goal.missed(result) };
-    let mut search = Search { origin, plan, finished, result, goal, budget, fixed, reruns: BTreeMap::new() };
+    let missed = if finished.judgement.ended_early { vec![Figure::Violations] } else { goal.missed(result) };
+    let mut search = Search {
+        origin,
+        plan,
+        finished,
+        result,
+        goal,
+        budget,
+        fixed,
+        reruns: BTreeMap::new(),
+        baselines: Baselines::new(budget),
+        found: Vec::new(),
+        rejected: BTreeMap::new(),
+        singles: BTreeSet::new(),
+        gap: None,
+    };
     if let Some(fixes) = search.without_bugs() {
         return fixes;
     }
 
-    let mut found: Vec<Fix> = Vec::new();
-    let mut lucky = 0;
-    for (index, &figure) in targets.iter().enumerate() {
-        if found.iter().flat_map(|fix| &fix.gains).any(|gain| gain.figure == figure) {
-            continue;
-        }
-
-        // A fix must not contradict that of a graver effect, or add to a graver failure.
-        let lowered = Vec::from_iter(found.iter().map(|fix| fix.gains[0].figure));
-        let graver = if search.goal.is_red { &targets[..index] } else { &lowered };
-        for trial in search.lower(figure) {
-            let smallest = search.trimmed(figure, trial.clone());
-            let fix = search.fix(figure, &smallest);
-            if fix.costs.iter().any(|cost| graver.contains(&cost.figure)) {
-                continue;
-            }
-
-            let mut confirmed = search.confirm(fix);
-            // Other seeds place the roles differently, and may need a setting that this one does not.
-            if confirmed.is_none() && !Rc::ptr_eq(&smallest.rerun, &trial.rerun) {
-                confirmed = search.confirm(search.fix(figure, &trial));
-            }
-            let Some(fix) = confirmed else {
-                lucky += 1;
-                continue;
-            };
-            // The changes for two causes can be trimmed to the same one.
-            let edits = fix.change.edits(&plan.scenario);
-            match found.iter_mut().find(|earlier| earlier.change.edits(&plan.scenario) == edits) {
-                Some(earlier) => earlier.causes.extend(fix.causes),
-                None => found.push(fix),
-            }
-        }
-
-        // A fix that makes the command pass supersedes the partial ones.
-        if search.goal.is_red && found.iter().any(|fix| fix.unmet.is_empty()) {
-            found.retain(|fix| fix.unmet.is_empty());
-            break;
-        }
+    // A known bug has given the run its class already.
+    let needs_class = class::is_needed(result) && class::of(result).is_none();
+    if search.goal.is_red {
+        search.budget =
+            Budget { runs: budget.runs.saturating_mul(RED_RUNS), events: budget.events.saturating_mul(RED_EVENTS) };
+    }
+    let allowed = search.budget.runs;
+    if search.goal.is_red {
+        search.for_command(&missed, needs_class);
+    } else {
+        search.for_warnings(&missed);
     }
 
-    let mut fixes = Fixes { reruns: budget.runs - search.budget.runs, lucky, ..Fixes::default() };
+    let rejected = Vec::from_iter(search.rejected.values().copied());
+    let mut fixes = Fixes { reruns: allowed - search.budget.runs, rejected, ..Fixes::default() };
     for (edits, rerun) in &search.reruns {
         if let Err(why) = rerun {
             fixes.untested.push((*why, edits.clone()));
         }
     }
 
-    // A known bug has given the run its class already.
-    if class::is_needed(result) && class::of(result).is_none() {
-        let budget = experiments::class_budget(budget);
-        let Classified { classification, no_setting } = search.classify(&targets, &mut found, budget);
-        (fixes.class, fixes.no_setting) = (Some(classification), no_setting);
-        fixes.class_reruns = budget.runs - search.budget.runs;
+    if needs_class {
+        let Classified { classification, no_setting, reruns } = search.classify(&missed, budget);
+        (fixes.class, fixes.no_setting, fixes.class_reruns) = (Some(classification), no_setting, reruns);
     }
-    Fixes { found, ..fixes }
+    Fixes { found: search.found, ..fixes }
 }
 
 impl Search<'_> {
@@ -142,76 +115,187 @@ impl Search<'_> {
         self.reruns.retain(|_, rerun| !matches!(rerun, Err(Untested::Budget)));
     }
 
-    pub(super) fn candidates(&self, figure: Figure, scenario: &Scenario, result: &RunResult) -> Vec<Candidate> {
-        candidates::of(figure, scenario, result, self.goal.max_outage(figure))
+    /// Returns whether the run measured what the command limits. An outage that never ends misses every limit.
+    pub(super) fn is_measured(&self) -> bool {
+        let open = open_outages(self.result);
+        open.writes || open.reads || are_measured(&self.goal.gates, self.result)
     }
 
-    /// Returns the trials that lower a figure, the best first.
-    fn lower(&mut self, figure: Figure) -> Vec<Trial> {
-        if let Some(trial) = self.in_sequence(figure) {
-            return vec![trial];
+    /// Searches the changes with which a failed command passes, or else those that lower one of the `missed` figures.
+    fn for_command(&mut self, missed: &[Figure], needs_class: bool) {
+        // A liveness invariant fails through stalls, so their causes suggest changes too.
+        let mut figures = missed.to_vec();
+        if missed.contains(&Figure::Violations) && !self.finished.judgement.ended_early {
+            figures.extend(Goal::warnings(self.result).into_iter().filter(|figure| !missed.contains(figure)));
         }
 
-        let mut trials: Vec<Trial> = Vec::new();
-        for candidate in self.candidates(figure, &self.plan.scenario, self.result) {
-            // Once a change suffices, another is worth a rerun if it may cost less, or if the choice is about durability.
-            let risks = candidate.change.risks(&self.plan.scenario).len();
-            let makes_needless = |earlier: &Trial| match figure {
-                Figure::LostRecords => earlier.parts[0].cause == candidate.cause,
-                _ => !self.goal.is_red || self.price(figure, earlier) <= risks,
-            };
-            if !trials.iter().any(|earlier| self.solves(figure, earlier) && makes_needless(earlier)) {
-                trials.extend(self.trial(vec![candidate]));
+        let mut partial = Vec::new();
+        for figure in figures {
+            if self.found.iter().any(Fix::is_sound) {
+                break;
+            }
+            // To lower a figure that did not fail is no fix.
+            let best = self.round(Stage::Cause, figure).filter(|_| missed.contains(&figure));
+            partial.extend(best.map(|trial| (figure, trial)));
+        }
+
+        // The class asks whether any setting helps, even if an operator can.
+        let headline = missed.first().filter(|figure| **figure == Figure::Violations || self.is_measured());
+        if let Some(&headline) = headline.filter(|_| needs_class) {
+            for stage in [Stage::Path, Stage::TradeOff] {
+                if !self.found.iter().any(|fix| fix.is_sound() && fix.change.is_of_configuration()) {
+                    self.round(stage, headline);
+                }
             }
         }
 
-        trials.retain(|trial| Figure::Violations.of(&trial.rerun.result) == 0);
-        trials.sort_by_key(|trial| figure.rank(&trial.rerun.result));
-        if trials.iter().any(|trial| self.solves(figure, trial)) {
-            trials.retain(|trial| self.solves(figure, trial));
-            trials.sort_by_cached_key(|trial| self.price(figure, trial));
-            return trials;
+        // A fix that makes the command pass supersedes the partial ones, unless it does harm.
+        if self.found.iter().all(Fix::is_harmful) {
+            for (figure, trial) in partial {
+                let graver = Vec::from_iter(missed.iter().copied().take_while(|other| *other != figure));
+                if !self.has_lowered(figure) && !self.worsens(&trial, &graver) {
+                    self.test(Stage::Cause, figure, &trial);
+                }
+            }
         }
-
-        // No single change suffices. A combination asks more of the user, so it must be clearly better.
-        let combined = trials.first().and_then(|best| self.combine(figure, best.clone()));
-        let single = trials.into_iter().find(|trial| self.helps(figure, trial));
-        let best = match (combined, single) {
-            (Some(combined), Some(single)) if self.beats(figure, &combined, &single) => Some(combined),
-            (_, Some(single)) => Some(single),
-            (Some(combined), None) => Some(combined),
-            (None, None) => self.by_operator(figure),
-        };
-        Vec::from_iter(best)
+        ranking::sort(&mut self.found, missed, true);
     }
 
-    /// Drops the settings without which the command passes too. A repair of the audit covers more than one limit.
-    fn trimmed(&mut self, figure: Figure, trial: Trial) -> Trial {
-        let settings = joined(&trial.parts).settings;
-        if !self.goal.is_red || !self.solves(figure, &trial) || settings.len() < 2 {
-            return trial;
-        }
-
-        for setting in settings.iter().rev() {
-            if COMPANIONS.iter().any(|name| setting.key.contains(name)) {
+    /// Searches a fix for each warning of a command that passes.
+    fn for_warnings(&mut self, warnings: &[Figure]) {
+        let headline = Goal::headline(warnings, self.result);
+        for &figure in warnings {
+            // A fix for a lesser warning would be taken for that of the headline.
+            if self.has_lowered(figure) || self.found.is_empty() && !headline.contains(&figure) {
                 continue;
             }
-            let mut parts = trial.parts.clone();
-            for part in &mut parts {
-                part.change.settings.retain(|other| other.key != setting.key);
-            }
-            parts.retain(|part| !part.change.is_empty());
-            if let Some(smaller) = self.trial(parts).filter(|smaller| self.solves(figure, smaller)) {
-                return self.trimmed(figure, smaller);
+            if let Some(trial) = self.round(Stage::Cause, figure) {
+                self.test(Stage::Cause, figure, &trial);
             }
         }
-        trial
+        ranking::sort(&mut self.found, warnings, false);
     }
 
-    /// Counts a trial's drawbacks: the figures that rose, and the known risks.
-    fn price(&self, figure: Figure, trial: &Trial) -> usize {
-        let fix = self.fix(figure, trial);
-        fix.costs.len() + fix.risks().len()
+    fn has_lowered(&self, figure: Figure) -> bool {
+        let mut harmless = self.found.iter().filter(|fix| !self.goal.is_red || !fix.is_harmful());
+        harmless.any(|fix| fix.gains.iter().any(|gain| gain.figure == figure))
+    }
+
+    fn worsens(&self, trial: &Trial, figures: &[Figure]) -> bool {
+        figures.iter().any(|figure| figure.between(self.result, &trial.rerun.result).is_cost())
+    }
+
+    /// Tests the candidates of one stage, and keeps those that solve the problem. If none does, it returns the best
+    /// trial that lowers the figure.
+    fn round(&mut self, stage: Stage, figure: Figure) -> Option<Trial> {
+        let earlier = self.found.len();
+        if stage == Stage::Cause
+            && let Some(trial) = self.in_sequence(figure)
+            && self.test(stage, figure, &trial)
+        {
+            return None;
+        }
+
+        let mut short = Vec::new();
+        let proposals = candidates::at(stage, figure, &self.plan.scenario, self.result, self.goal.max_outage(figure));
+        for Proposal { candidate, milder } in proposals {
+            if self.is_needless(stage, figure, &candidate) {
+                continue;
+            }
+            for trial in self.values(figure, candidate, milder) {
+                if !self.solves_at(stage, figure, &trial) {
+                    short.push(trial);
+                } else if self.test(stage, figure, &trial) && self.found.last().is_some_and(Fix::always_passes) {
+                    break;
+                }
+            }
+        }
+
+        // Without a cause behind it, a change that falls short may only have shifted the timing.
+        if stage != Stage::Cause || self.found.len() > earlier {
+            return None;
+        }
+        let best = self.best_effort(figure, short).or_else(|| self.by_operator(figure))?;
+        if self.solves(figure, &best) {
+            self.test(stage, figure, &best);
+            return None;
+        }
+        // A shorter split brain is still one.
+        Some(best).filter(|_| figure != Figure::SplitBrainNs)
+    }
+
+    /// Returns whether a sound fix exists that a candidate is not expected to beat.
+    fn is_needless(&self, stage: Stage, figure: Figure, candidate: &Candidate) -> bool {
+        let risks = candidate.change.risks(&self.plan.scenario).len();
+        let mut sound = self.found.iter().filter(|fix| fix.is_sound() && fix.gains[0].figure == figure);
+        sound.any(|fix| match (stage, figure) {
+            (Stage::Path | Stage::TradeOff, _) => fix.change.is_of_configuration(),
+            // Each cause of a loss has a price of its own, and the choice is the user's.
+            (_, Figure::LostRecords) => fix.causes.contains(&candidate.cause),
+            _ => !self.goal.is_red || fix.drawbacks() <= risks,
+        })
+    }
+
+    /// Reruns a candidate, and its milder value if it helps. The milder comes first.
+    fn values(&mut self, figure: Figure, candidate: Candidate, milder: Option<Change>) -> Vec<Trial> {
+        let cause = candidate.cause;
+        let key = if let [setting] = &candidate.change.settings[..] { Some(setting.key.clone()) } else { None };
+        let trial = match self.try_trial(vec![candidate]) {
+            Ok(Some(trial)) => trial,
+            Ok(None) => return Vec::new(),
+            Err(why) => {
+                self.gap.get_or_insert(why);
+                return Vec::new();
+            }
+        };
+        self.singles.extend(key);
+
+        let result = &trial.rerun.result;
+        let helps = self.goal.is_met(result) || figure.between(self.result, result).is_gain();
+        let milder = milder.filter(|_| helps).and_then(|change| self.trial(vec![Candidate { cause, change }]));
+        milder.into_iter().chain([trial]).collect()
+    }
+
+    /// Like [`Self::solves`]. The class counts any single setting with which the command passes, whatever its price.
+    fn solves_at(&self, stage: Stage, figure: Figure, trial: &Trial) -> bool {
+        if stage == Stage::Cause { self.solves(figure, trial) } else { self.goal.is_met(&trial.rerun.result) }
+    }
+
+    /// Drops the needless parts of a trial, and runs it with other seeds and in the everyday failures. Returns whether
+    /// it is a fix.
+    fn test(&mut self, stage: Stage, figure: Figure, trial: &Trial) -> bool {
+        // A fix for a warning must not undo that of a graver one.
+        let lowered = Vec::from_iter(self.found.iter().map(|fix| fix.gains[0].figure).filter(|it| *it != figure));
+        if !self.goal.is_red && self.worsens(trial, &lowered) {
+            return false;
+        }
+
+        let smallest = self.trimmed(figure, trial.clone());
+        // Other seeds place the roles differently, and may need a setting that this one does not.
+        let whole = Some(trial).filter(|trial| !Rc::ptr_eq(&smallest.rerun, &trial.rerun));
+        for trial in [&smallest].into_iter().chain(whole) {
+            let fix = self.fix(stage, figure, trial);
+            let edits = fix.change.edits(&self.plan.scenario);
+            // The changes for two causes can be trimmed to the same one.
+            if let Some(same) = self.found.iter_mut().find(|it| it.change.edits(&self.plan.scenario) == edits) {
+                same.causes.extend(fix.causes);
+                return true;
+            }
+            if self.rejected.contains_key(&edits) {
+                continue;
+            }
+
+            match self.confirm(fix) {
+                Ok(fix) if stage != Stage::Cause && !fix.is_confirmed() => self.gap = Some(Untested::Budget),
+                Ok(fix) => {
+                    let fix = self.with_side_effects(fix);
+                    self.found.push(fix);
+                    return true;
+                }
+                Err(why) => _ = self.rejected.insert(edits, why),
+            }
+        }
+        false
     }
 
     /// Returns the trial in which the operator stops a leader, if that helps.
@@ -225,7 +309,7 @@ impl Search<'_> {
 
     /// Returns the trial in which the operator waits, if a lack of servers caused the effect and waiting removes it.
     fn in_sequence(&mut self, figure: Figure) -> Option<Trial> {
-        use CauseId::{MinIsr, NoIsrCandidate, NoQuorum, NoReplica};
+        use faultline_analysis::impact::CauseId::{MinIsr, NoIsrCandidate, NoQuorum, NoReplica};
         let mut causes = self
             .result
             .impact
@@ -238,196 +322,4 @@ impl Search<'_> {
         let trial = self.trial(vec![Candidate { cause: (cause.cluster, cause.id), change }])?;
         self.solves(figure, &trial).then_some(trial)
     }
-
-    /// Adds changes for the causes that remain, since one cause often hides the next. Then drops the needless ones.
-    fn combine(&mut self, figure: Figure, mut trial: Trial) -> Option<Trial> {
-        let mut best: Option<Trial> = None;
-        while trial.parts.len() < MAX_COMBINED && !self.solves(figure, &trial) {
-            let Some(larger) = self.extend(figure, &trial) else { break };
-            trial = larger;
-            if self.helps(figure, &trial) && best.as_ref().is_none_or(|best| self.beats(figure, &trial, best)) {
-                best = Some(trial.clone());
-            }
-        }
-
-        Some(self.without_needless_parts(figure, best?))
-    }
-
-    /// Drops each change without which the trial does as well.
-    fn without_needless_parts(&mut self, figure: Figure, mut best: Trial) -> Trial {
-        let mut index = 0;
-        while best.parts.len() > 1 && index < best.parts.len() {
-            let mut parts = best.parts.clone();
-            parts.remove(index);
-            match self.trial(parts).filter(|smaller| self.helps(figure, smaller) && !self.beats(figure, &best, smaller))
-            {
-                // Without this part, an earlier one may be needless too.
-                Some(smaller) => (best, index) = (smaller, 0),
-                None => index += 1,
-            }
-        }
-        best
-    }
-
-    /// Adds one change to a trial: for the figure if it is still too high, and otherwise for the next that is.
-    fn extend(&mut self, figure: Figure, trial: &Trial) -> Option<Trial> {
-        let Rerun { plan, result } = &*trial.rerun;
-        let missed = self.goal.missed(result);
-        let aim = if missed.contains(&figure) || !self.goal.is_red { figure } else { *missed.first()? };
-
-        // A stated limit may need a timeout that is shorter still.
-        let made = joined(&trial.parts);
-        let mut next = self.candidates(aim, &plan.scenario, result);
-        next.retain(|Candidate { change, .. }| {
-            let is_new = change.settings.iter().all(|new| made.settings.iter().all(|old| old.key != new.key));
-            (is_new || self.goal.is_red) && (change.layout.is_empty() || made.layout.is_empty())
-        });
-
-        let mut tried: Vec<Trial> = Vec::new();
-        for candidate in next {
-            // Each part needs one more rerun to show that it is necessary.
-            if tried.len() == ALTERNATIVES || self.budget.runs as usize <= trial.parts.len() {
-                break;
-            }
-            let Some(larger) = self.trial([&trial.parts[..], &[candidate]].concat()) else { continue };
-            if self.beats(aim, &larger, trial) {
-                return Some(larger);
-            }
-            tried.push(larger);
-        }
-        tried.into_iter().min_by_key(|larger| aim.rank(&larger.rerun.result))
-    }
-
-    /// Returns whether a trial clearly lowers the figure, without a violation or a worse kind of damage.
-    fn helps(&self, figure: Figure, trial: &Trial) -> bool {
-        let result = &trial.rerun.result;
-        let shift = |figure: Figure| self.goal.shift(figure, self.result, result);
-
-        let is_gain = if self.goal.is_red && self.goal.is_met(result) {
-            figure.rank(result) < figure.rank(self.result)
-        } else if !self.goal.is_red && !result.missed_gates().is_empty() {
-            // A fix for a warning must not fail a command that passed.
-            false
-        } else {
-            shift(figure).is_gain()
-        };
-        if !is_gain || shift(Figure::Violations).after > 0 {
-            return false;
-        }
-
-        // The figures from the write outage on may rise: the fix reports them as its price.
-        let graver = Figure::ALL.into_iter().take_while(|other| *other != figure && *other != Figure::WriteOutageNs);
-        graver.map(shift).all(|damage| damage.after <= damage.before)
-    }
-
-    /// Returns whether a trial helps enough: a failed command passes, or the figure of a warning is tolerable.
-    fn solves(&self, figure: Figure, trial: &Trial) -> bool {
-        let result = &trial.rerun.result;
-        let suffices =
-            if self.goal.is_red { self.goal.is_met(result) } else { !figure.exceeds(figure.tolerated(), result) };
-        suffices && self.helps(figure, trial)
-    }
-
-    /// Returns whether `trial` is clearly better than `other`. Nothing beats a trial that solves the problem.
-    fn beats(&self, figure: Figure, trial: &Trial, other: &Trial) -> bool {
-        let is_lower = self.goal.shift(figure, &other.rerun.result, &trial.rerun.result).is_gain();
-        !self.solves(figure, other) && (is_lower || self.solves(figure, trial))
-    }
-
-    /// Applies changes, and runs the result once. `None` if it is invalid or stays untested.
-    fn trial(&mut self, parts: Vec<Candidate>) -> Option<Trial> {
-        self.try_trial(parts).ok().flatten()
-    }
-
-    /// Like [`Self::trial`], with the reason why a valid change stays untested.
-    pub(super) fn try_trial(&mut self, parts: Vec<Candidate>) -> Result<Option<Trial>, Untested> {
-        let change = joined(&parts);
-        let edits = change.edits(&self.plan.scenario);
-        if !self.reruns.contains_key(&edits) {
-            // The candidates do not know every constraint between settings and versions.
-            let Some(changed) = apply::changed(self.origin, self.plan, &change) else { return Ok(None) };
-            let rerun = changed.and_then(|plan| self.rerun(plan));
-            self.reruns.insert(edits.clone(), rerun.map(Rc::new));
-        }
-        Ok(Some(Trial { parts, rerun: self.reruns[&edits].clone()? }))
-    }
-
-    /// Runs a fix with the same faults and other seeds, which place the roles and time the messages differently.
-    /// Returns `None` if it does not help there.
-    fn confirm(&mut self, mut fix: Fix) -> Option<Fix> {
-        let plan = fix.changed.clone();
-        for step in 1..=OTHER_SEEDS {
-            let seeds = Seeds::from(plan.seeds.faults.wrapping_add(step));
-            let Ok(other) = self.rerun(Plan { seeds, ..plan.clone() }) else { break };
-
-            let shift = |figure: Figure| self.goal.shift(figure, self.result, &other.result);
-            let passes = self.goal.is_red && self.goal.is_met(&other.result);
-            if !passes && !shift(fix.gains[0].figure).is_gain() {
-                return None;
-            }
-            fix.other_seeds += 1;
-            fix.is_marginal |= self.goal.is_red && !passes;
-
-            // Durations vary with the seed anyway. Damage that the original run did not have is a price.
-            for damage in
-                [Figure::Violations, Figure::LostRecords, Figure::SkippedRecords, Figure::NotRecovered].map(shift)
-            {
-                if damage.before == 0 && damage.after > 0 && fix.costs.iter().all(|cost| cost.figure != damage.figure) {
-                    fix.costs.push(damage);
-                }
-            }
-        }
-        Some(fix)
-    }
-
-    /// Runs a plan within the budget, and checks it against the gates.
-    pub(super) fn rerun(&mut self, plan: Plan) -> Result<Rerun, Untested> {
-        let plan = if self.fixed.is_empty() { plan } else { plan_without(&plan, self.fixed) };
-        let mut recorder = Recorder::new(&plan.scenario).with_schedule(&plan.schedule);
-        let events = self.finished.outcome.events;
-        let finished = self.budget.run(events, || plan.begin(), &mut Inspecting(&mut recorder))?;
-        let mut result = RunResult::new(&plan.scenario, &finished, recorder);
-        result.enforce(&self.goal.gates);
-        Ok(Rerun { plan, result })
-    }
-
-    /// Compares a trial with the original run. The fix is not yet confirmed with other seeds.
-    pub(super) fn fix(&self, target: Figure, trial: &Trial) -> Fix {
-        let shift = |figure: Figure| self.goal.shift(figure, self.result, &trial.rerun.result);
-        let is_complete = !self.finished.judgement.ended_early;
-
-        let mut gains = vec![shift(target)];
-        let mut costs = Vec::new();
-        for figure in Figure::ALL.into_iter().filter(|figure| *figure != target) {
-            let other = shift(figure);
-            let was_too_high = other.before > other.stated_limit.unwrap_or(figure.tolerated());
-            if is_complete && other.is_gain() && was_too_high {
-                gains.push(other);
-            }
-
-            // A long outage of a run that stopped at its violation might have lasted as long without the fix.
-            let is_outage = matches!(figure, Figure::WriteOutageNs | Figure::ReadOutageNs);
-            let was_cut_short = !is_complete && is_outage && other.before > figure.tolerated();
-            if other.is_cost() && !was_cut_short {
-                costs.push(other);
-            }
-        }
-
-        Fix {
-            causes: trial.parts.iter().map(|part| part.cause).collect(),
-            instructions: apply::instructions(self.origin, &self.plan.scenario, &joined(&trial.parts)),
-            change: joined(&trial.parts),
-            scenario: Arc::clone(&self.plan.scenario),
-            changed: trial.rerun.plan.clone(),
-            other_seeds: 0,
-            unmet: if self.goal.is_red { self.goal.unmet(&trial.rerun.result) } else { Vec::new() },
-            is_marginal: false,
-            gains,
-            costs,
-        }
-    }
-}
-
-fn joined(parts: &[Candidate]) -> Change {
-    parts.iter().fold(Change::default(), |all, part| all.and(part.change.clone()))
 }

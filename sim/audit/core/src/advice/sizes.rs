@@ -27,7 +27,7 @@ pub(super) fn changes(limit: SizeLimit, settings: &Settings<'_>) -> Vec<Change> 
         let segments = settings.lower(Server("log.segment.bytes"), SMALL_SEGMENT);
         return vec![
             merged(settings.raise(Server("num.recovery.threads.per.data.dir"), RECOVERY_THREADS)),
-            merged(segments.map(|setting| setting.with_risk(Some("more open files".to_owned())))),
+            merged(segments.map(|setting| setting.with_risk(Some("the brokers keep more files open".to_owned())))),
         ];
     };
 

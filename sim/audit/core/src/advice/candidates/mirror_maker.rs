@@ -1,6 +1,6 @@
 //! The rows of the table that concern MirrorMaker 2. A change that does not apply is empty.
 
-use faultline_analysis::impact::Symptom;
+use faultline_analysis::impact::{Relief, Symptom};
 use faultline_report::result::answer::MAX_PASSING_OUTAGE;
 use faultline_types::kafka::connect::{followers_can_reconfigure, topic_refresh};
 use faultline_types::time::Span;
@@ -9,7 +9,28 @@ use super::{Row, SHORT_TIMEOUT_MS};
 use crate::advice::setting::Property::Server;
 use crate::advice::setting::{Change, Setting, merged};
 
+/// The most tasks to propose.
+const MAX_TASKS: u32 = 32;
+
 impl Row<'_> {
+    /// Gives a mirror that cannot keep up a task for each partition, if some of its workers have none.
+    pub(super) fn tasks_for_idle_workers(&self, relief: Relief) -> Change {
+        if !matches!(relief, Relief::MirrorBuffers | Relief::MirrorTasks) {
+            return Change::default();
+        }
+
+        let scenario = &self.settings.scenario;
+        let mut wanted = None;
+        for mirror in &scenario.mirrors {
+            let tasks = u64::from(mirror.config.connect.tasks_max);
+            let partitions = scenario.seen_from(mirror.from).workload.partition_count().min(MAX_TASKS);
+            if tasks < mirror.workers.len() as u64 && tasks < partitions.into() {
+                wanted = wanted.max(Some(partitions));
+            }
+        }
+        merged(wanted.map(|tasks| Setting::of_mirrors(scenario, "tasks.max", &tasks.to_string())))
+    }
+
     /// Shortens the time for which the mirrors into this cluster withhold the tasks of a departed worker.
     pub(super) fn sooner_tasks(&self) -> Change {
         const NAME: &str = "scheduled.rebalance.max.delay.ms";
@@ -36,7 +57,7 @@ impl Row<'_> {
         let mut settings = Vec::new();
         if topic_refresh(connect).is_none_or(|interval| interval > Span::from_secs(seconds)) {
             let interval = Setting::of_mirrors(scenario, "refresh.topics.interval.seconds", &seconds.to_string());
-            settings.push(interval.with_risk(Some("more metadata requests to both clusters".to_owned())));
+            settings.push(interval.with_risk(Some("both clusters get more metadata requests".to_owned())));
         }
         if mirror.workers.len() > 1 && !followers_can_reconfigure(connect) {
             const NAME: &str = "dedicated.mode.enable.internal.rest";
@@ -79,7 +100,7 @@ impl Row<'_> {
         let phrase =
             "replication.factor=3 in mm2.properties, and add replicas to the topics that it has created".to_owned();
         let setting = Setting { phrase, ..Setting::of_mirrors(scenario, "replication.factor", "3") };
-        merged([setting.with_risk(Some("storage and replication traffic at the target".to_owned()))])
+        merged([setting.with_risk(Some("the target needs more storage and replication traffic".to_owned()))])
     }
 
     /// Lets the target of a mirror accept the records of its source.

@@ -1,13 +1,15 @@
 //! The changes that may remove a cause: the audit's repairs of the cluster, and a table of what applications and topics
-//! can set. Only a rerun shows whether one does.
+//! can set. `path` adds those that no cause suggests. Only a rerun shows whether one helps.
 
 mod mirror_maker;
+mod path;
 pub(crate) mod supervisor;
 
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::sizes::SizeLimit;
 use faultline_analysis::impact::{Cause, CauseId, CauseKind, Impact, ReadStall, Relief, Symptom};
+use faultline_analysis::timeline::about;
 use faultline_report::result::{RunResult, open_outages, relief, size_limit};
 use faultline_scenario::Scenario;
 use faultline_scenario::clients::idempotent_in_flight;
@@ -27,14 +29,72 @@ use super::{cluster, sizes, throughput};
 const SHORT_TIMEOUT_MS: u64 = 10_000;
 /// Kafka's default retention of 7 days.
 const RETENTION_MS: u64 = 604_800_000;
+const FROM_THE_START: &str =
+    "a consumer without a committed offset reads all records again, which in production is the whole retention";
 const MINUTE_MS: u64 = 60_000;
-const FALSE_FAILURES: &str = "shorter pauses count as failures";
+/// The default of `zookeeper.session.timeout.ms` since KIP-537.
+const ZOOKEEPER_SESSION_MS: u64 = 18_000;
 
 /// A change, with the cause that suggests it.
 #[derive(Clone, Debug)]
 pub(super) struct Candidate {
     pub(super) cause: (ClusterId, CauseId),
     pub(super) change: Change,
+}
+
+/// The source of a candidate, in the order of the search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stage {
+    /// A cause of the figure.
+    Cause,
+    /// The settings on the figure's path that are safe for the data and for everyday failovers.
+    Path,
+    /// Those that give up durability or quick failovers.
+    TradeOff,
+}
+
+/// A candidate, with a value of the same setting that has a lower price.
+pub(super) struct Proposal {
+    pub(super) candidate: Candidate,
+    pub(super) milder: Option<Change>,
+}
+
+/// Returns the candidates of one stage for a figure, the most promising first.
+pub(super) fn at(
+    stage: Stage,
+    figure: Figure,
+    scenario: &Scenario,
+    result: &RunResult,
+    max_outage: Span,
+) -> Vec<Proposal> {
+    if stage == Stage::Cause {
+        let all = of(figure, scenario, result, max_outage);
+        return all.into_iter().map(|candidate| Proposal { candidate, milder: None }).collect();
+    }
+
+    let cause = result.causes.first().map_or((scenario.cluster_id, CauseId::Stuck), |it| (it.cluster, it.id));
+    let values = scenario.setting_values();
+    let settings = Settings { scenario: scenario.seen_from(cause.0), values: &values };
+    let all = match stage {
+        Stage::Path => path::safe(figure, &settings, result, max_outage),
+        _ => path::trade_offs(figure, &settings, result),
+    };
+    all.into_iter().map(|(change, milder)| Proposal { candidate: Candidate { cause, change }, milder }).collect()
+}
+
+/// States the risk of a timer that is lowered to `ms`.
+fn false_failures(timer: Property, ms: u64) -> String {
+    match timer {
+        Producer("metadata.max.age.ms") | Consumer("metadata.max.age.ms") => {
+            format!("each client asks for metadata every {}", seconds(ms))
+        }
+        Producer("transaction.timeout.ms") => format!("a transaction that takes over {} is aborted", seconds(ms)),
+        _ => format!("a pause of {}, as for a garbage collection, then counts as a failure", seconds(ms)),
+    }
+}
+
+fn seconds(ms: u64) -> String {
+    about(Span::from_ms(ms))
 }
 
 /// Returns the distinct changes that may lower a figure. The first choices of all causes precede the alternatives.
@@ -46,6 +106,7 @@ pub(super) fn of<'a>(figure: Figure, scenario: &Scenario, result: &'a RunResult,
         cause,
         kind: faultline_report::result::cause_kind(cause, result),
         impact,
+        has_expired_transaction: path::has_expired(result),
         relief: relief(cause, result),
         size_limit: size_limit(cause, result),
         settings: Settings { scenario: scenario.seen_from(cause.cluster), values },
@@ -82,6 +143,8 @@ fn contributes_to(figure: Figure, cause: &Cause, result: &RunResult) -> bool {
         // Liveness fails through the stalls that do not end.
         (Some(Figure::WriteOutageNs | Figure::ReadOutageNs), Figure::NotRecovered) => true,
         (Some(Figure::WriteOutageNs), Figure::UnavailablePpm | Figure::OutsideOutageNs) => true,
+        // Without a quorum, the sessions expire together when it is back, and the old controller learns that last.
+        (_, Figure::SplitBrainNs) if cause.id == CauseId::NoQuorum => true,
         (Some(Figure::LostRecords), Figure::LostEverywhere | Figure::LostCopies) => true,
         // No timeout outlasts a stall without an end, and no reader gets past it.
         (Some(Figure::WriteOutageNs), Figure::FailedSends | Figure::ReadOutageNs) => open_outages(result).writes,
@@ -94,6 +157,7 @@ struct Row<'a> {
     cause: &'a Cause,
     kind: CauseKind,
     impact: &'a Impact,
+    has_expired_transaction: bool,
     relief: Option<Relief>,
     size_limit: Option<SizeLimit>,
     settings: Settings<'a>,
@@ -124,7 +188,7 @@ impl Row<'_> {
             Defect::FirstBatchOvertaken | Defect::RetryOutsideWindow => {
                 let setting = self.settings.lower(Producer("max.in.flight.requests.per.connection"), 1);
                 vec![merged(
-                    setting.map(|setting| setting.with_risk(Some("lower throughput per connection".to_owned()))),
+                    setting.map(|setting| setting.with_risk(Some("each connection has a lower throughput".to_owned()))),
                 )]
             }
             _ => Vec::new(),
@@ -137,11 +201,12 @@ impl Row<'_> {
             return sizes::changes(limit, &self.settings);
         }
         if let Some(relief) = self.relief {
-            return throughput::changes(relief, &self.settings);
+            return [vec![self.tasks_for_idle_workers(relief)], throughput::changes(relief, &self.settings)].concat();
         }
         let is_of_reads = Figure::measuring(self.cause.explains) == Some(Figure::ReadOutageNs);
         let client = if is_of_reads { Consumer } else { Producer };
         match self.cause.id {
+            _ if self.cause.explains == Symptom::SplitBrain => vec![self.default_session()],
             // An fsync for every record is no substitute for the replicas that the cluster could have.
             CauseId::UnflushedData if self.could_replicate() => Vec::new(),
             CauseId::UnflushedData => vec![self.set_for_topics("flush.messages", "log.flush.interval.messages", "1")],
@@ -181,8 +246,9 @@ impl Row<'_> {
             CauseId::NoIdempotence => vec![self.idempotence()],
             CauseId::Retention => vec![self.longer_retention(), self.broker_timestamps()],
             CauseId::OffsetReset => {
-                // After a failover, `earliest` alone would read everything again.
-                vec![self.synced_offsets().and(self.earliest())]
+                // After a failover, `earliest` alone would read everything again. It is still needed for the topics that
+                // producers begin to write in the standby, which have no offsets to sync.
+                vec![self.synced_offsets(), self.synced_offsets().and(self.earliest())]
             }
             CauseId::StaleFollower => vec![self.fresher_metadata(Consumer), self.set(Consumer("client.rack"), "")],
             CauseId::Rebalance if self.cause.explains == Symptom::Violation => vec![self.sooner_tasks()],
@@ -197,7 +263,11 @@ impl Row<'_> {
                 vec![self.replicated_copies(), self.restart()]
             }
             CauseId::ReplicasLost | CauseId::DiskLost => vec![self.replicated_copies()],
-            CauseId::TransactionTimeout => vec![self.outlast_stall(Producer("transaction.timeout.ms"))],
+            CauseId::TransactionTimeout => {
+                // The stall has no end if the error stopped the application.
+                let ms = if self.has_stall_ended() { self.beyond_stall_ms() } else { path::PATIENT_MS };
+                vec![path::longer_transactions(&self.settings, ms)]
+            }
             CauseId::TransactionError => vec![self.allowed_transaction_timeout(), self.restart()],
             CauseId::ApplicationStopped => vec![self.allow_reset(), self.restart()],
             CauseId::HangingTransaction => vec![self.set(Server("transaction.partition.verification.enable"), "true")],
@@ -283,13 +353,21 @@ impl Row<'_> {
     }
 
     fn shorten(&self, timeout: Property, ms: u64) -> Change {
-        merged(self.settings.lower(timeout, ms).map(|setting| setting.with_risk(Some(FALSE_FAILURES.to_owned()))))
+        merged(self.settings.lower(timeout, ms).map(|setting| setting.with_risk(Some(false_failures(timeout, ms)))))
     }
 
     /// Shortens a session, and keeps three heartbeats within it.
     fn shorter_session(&self, session: Property, heartbeat: Property, ms: u64) -> Change {
         let change = self.shorten(session, ms);
         if change.is_empty() { change } else { change.and(merged(self.settings.lower(heartbeat, ms / 3))) }
+    }
+
+    /// Restores the ZooKeeper session that Kafka has since 2.5, which outlasts more of a controller's absences.
+    fn default_session(&self) -> Change {
+        if self.settings.scenario.is_kraft() {
+            return Change::default();
+        }
+        merged(self.settings.raise(Server("zookeeper.session.timeout.ms"), ZOOKEEPER_SESSION_MS))
     }
 
     fn fresher_metadata(&self, client: fn(&'static str) -> Property) -> Change {
@@ -308,7 +386,7 @@ impl Row<'_> {
         {
             "consumer.auto.offset.reset".clone_into(&mut setting.key);
         }
-        merged(setting)
+        merged(setting.map(|setting| setting.with_risk(Some(FROM_THE_START.to_owned()))))
     }
 
     /// Makes producers give up sooner on a coordinator or leader that no longer answers.
@@ -433,6 +511,10 @@ impl Row<'_> {
     }
 
     fn shorter_transactions(&self) -> Vec<Change> {
+        if self.has_expired_transaction {
+            return Vec::new();
+        }
+
         // A transaction stays open for a whole commit interval, so the timeout must exceed that.
         let intervals = self
             .settings

@@ -1,5 +1,7 @@
 //! Changes of the supervisor's timers, in the keys of the user's own file.
 
+use std::collections::BTreeSet;
+
 use faultline_analysis::impact::supervisor::{Ending, Trouble};
 use faultline_analysis::impact::{Cause, CauseId};
 use faultline_report::result::{RunResult, troubles};
@@ -16,6 +18,7 @@ use faultline_types::time::Span;
 use super::{Candidate, contributes_to};
 use crate::advice::figure::Figure;
 use crate::advice::setting::{Setting, merged};
+use crate::maintenance::Timing;
 use crate::maintenance::sizes::recovery;
 use crate::subject::Subject;
 
@@ -74,8 +77,61 @@ fn slower_roll(scenario: &Scenario) -> Option<Setting> {
     Some(setting)
 }
 
+/// Returns the timers that the check before maintenance has found too short.
+pub(in crate::advice) fn for_maintenance(scenario: &Scenario, cluster: &Subject, timing: &Timing) -> Vec<Setting> {
+    let mut settings = Vec::new();
+    if let Some(node) = timing.killed.iter().find_map(|id| Node::new(scenario, *id)) {
+        let grace = node.timers.pre_stop.unwrap_or_default() + REJOIN * 3;
+        settings.push(node.time("grace", grace, "a shutdown that hangs takes longer"));
+    }
+    // A clean shutdown leaves no log to recover.
+    if timing.crash_loop.is_some() && settings.is_empty() {
+        settings.extend(start_allowance(cluster));
+    }
+    if let Some(roll) = &timing.roll
+        && let (Some(id), Some(wait)) = (roll.min_ready_node, roll.min_ready_ns)
+    {
+        settings.extend(Node::new(scenario, id).map(|node| node.time("min_ready", wait, "a roll takes longer")));
+    }
+    settings
+}
+
+/// Returns the settings with which the StatefulSets of some nodes stop one pod at a time.
+pub(in crate::advice) fn one_pod_at_a_time(scenario: &Scenario, nodes: &BTreeSet<BrokerId>) -> Vec<Setting> {
+    let nodes = nodes.iter().filter_map(|id| Node::new(scenario, *id));
+    let wide = nodes.filter(|node| node.timers.max_unavailable.is_some());
+    merged(wide.map(|node| node.setting("max_unavailable", "1", "", "a roll takes longer"))).settings
+}
+
+/// The release with which a `Parallel` StatefulSet obeys a new `min_ready`.
+pub(in crate::advice) const PARALLEL_NEEDS: &str = "Kubernetes 1.34 or later, since earlier versions do not wait with \
+    podManagementPolicy: Parallel. On those, also use OrderedReady, or roll the pods yourself with updateStrategy: OnDelete.";
+
+/// Returns the flag that confirms a new `min_ready` of an imported `Parallel` StatefulSet. No file can state that
+/// Kubernetes waits for it.
+pub(in crate::advice) fn parallel_wait(scenario: &Scenario, settings: &[Setting]) -> Option<String> {
+    let kafka = &scenario.cluster.kafka;
+    let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|controller| controller.id);
+    for node in kafka.brokers.iter().map(|broker| broker.id).chain(controllers).filter_map(|id| Node::new(scenario, id))
+    {
+        let key = setting_key(kafka, node.id, "min_ready");
+        let Some(setting) = settings.iter().find(|setting| setting.key.ends_with(&key)) else { continue };
+        if node.timers.is_parallel && !node.timers.keys.is_empty() {
+            return Some(format!("--set {}", setting.argument()));
+        }
+    }
+    None
+}
+
 /// Returns the key and value with which the probes allow for the slowest broker's log recovery, if they do not yet.
 pub(crate) fn longer_start(subject: &Subject) -> Option<(&'static str, String)> {
+    let setting = start_allowance(subject)?;
+    let keys =
+        ["supervisor.brokers.liveness_probe.initial_delay", "supervisor.brokers.startup_probe.failure_threshold"];
+    Some((keys.into_iter().find(|key| setting.key.ends_with(key))?, setting.value))
+}
+
+fn start_allowance(subject: &Subject) -> Option<Setting> {
     let scenario = &subject.scenario;
     let segments = active_segments(scenario, &subject.census, Estimate::Even);
     let brokers = scenario.cluster.kafka.initial_brokers().map(|broker| broker.id);
@@ -87,10 +143,7 @@ pub(crate) fn longer_start(subject: &Subject) -> Option<(&'static str, String)> 
         return None;
     }
 
-    let setting = Node::new(scenario, id)?.allow_start(deadline.probe, (needed + REJOIN) * 2);
-    let keys =
-        ["supervisor.brokers.liveness_probe.initial_delay", "supervisor.brokers.startup_probe.failure_threshold"];
-    Some((keys.into_iter().find(|key| setting.key.ends_with(key))?, setting.value))
+    Some(Node::new(scenario, id)?.allow_start(deadline.probe, (needed + REJOIN) * 2))
 }
 
 /// Words a result of [`longer_start`] in the keys of the user's file; `None` for any other setting.
