@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{Case, figures, prose};
+use super::{Case, figures};
 use crate::common::{FIX_RERUNS, text};
 use crate::properties::answers::gates::Gate;
 use crate::properties::answers::phrases::Phrase;
@@ -109,14 +109,13 @@ fn stop_verdict(question: &Question, broker: u64) -> Result<String, String> {
 
 /// The text has the edits and commands of the JSON as rows, and no others.
 pub(super) fn rows(fix: &Value, question: &Question) -> Result<(), String> {
-    assert!(!prose::is_needed(fix));
     let output = text(&question.command("run").env_remove(FIX_RERUNS).arg("--record=other.flt").output().unwrap());
 
     let commands = Vec::from_iter(list(&fix["commands"]).iter().map(word)).join(" ");
     let printed = labelled(&output, "Run");
     ensure!(printed == normalised(&commands), "the text runs `{printed}`, and the JSON `{commands}`");
 
-    let printed = labelled(&output, "Edit");
+    let printed = Vec::from_iter(labelled(&output, "Edit").split(' ').map(expanded)).join(" ");
     let mut rest = printed.clone();
     for edit in list(&fix["edits"]) {
         let place = match (edit["file"].as_str(), edit["line"].as_u64()) {
@@ -148,6 +147,13 @@ fn labelled(output: &str, wanted: &str) -> String {
         }
     }
     normalised(&parts.join(" "))
+}
+
+/// Expands the braces with which one row names several files, as a shell does.
+fn expanded(word: &str) -> String {
+    let Some((prefix, rest)) = word.split_once('{') else { return word.to_owned() };
+    let Some((names, suffix)) = rest.split_once('}') else { return word.to_owned() };
+    Vec::from_iter(names.split(',').map(|name| format!("{prefix}{name}{suffix}"))).join(" ")
 }
 
 /// Removes the differences that wrapping makes.

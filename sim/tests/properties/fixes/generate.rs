@@ -36,7 +36,10 @@ enum Weakness {
     UnsyncedOffsets,
 }
 
+/// The seeds take them in turn. A quick run has the first two: one needs an edit, and the other a command.
 const WEAKNESSES: [Weakness; 16] = [
+    Weakness::LongBrokerSession,
+    Weakness::OneOffsetsReplica,
     Weakness::Defaults,
     Weakness::BadPlacement,
     Weakness::OneReplica,
@@ -47,10 +50,8 @@ const WEAKNESSES: [Weakness; 16] = [
     Weakness::AcksOne,
     Weakness::NoIdempotence,
     Weakness::ShortDelivery,
-    Weakness::LongBrokerSession,
     Weakness::LongConsumerSession,
     Weakness::LongTransaction,
-    Weakness::OneOffsetsReplica,
     Weakness::QuorumInTwoSites,
     Weakness::UnsyncedOffsets,
 ];
@@ -70,7 +71,7 @@ struct Design {
 /// Generates the case of a seed, and writes its files to a directory with this name.
 pub(super) fn case(name: &str, seed: u64) -> Case {
     let random = &mut Random::new(seed, Purpose::Schedule, named("fixes"));
-    let design = Design::generate(random);
+    let design = Design::generate(WEAKNESSES[seed as usize % WEAKNESSES.len()], random);
     let deployment = design.deployment(random);
 
     let mut question = Question::empty(name, seed);
@@ -90,8 +91,8 @@ pub(super) fn case(name: &str, seed: u64) -> Case {
 }
 
 impl Design {
-    fn generate(random: &mut Random) -> Self {
-        let mut weaknesses = vec![*random.pick(&WEAKNESSES)];
+    fn generate(first: Weakness, random: &mut Random) -> Self {
+        let mut weaknesses = vec![first];
         let second = *random.pick(&WEAKNESSES);
         if random.chance(1, 3) && second != Weakness::UnsyncedOffsets {
             weaknesses.push(second);

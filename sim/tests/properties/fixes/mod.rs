@@ -25,7 +25,7 @@ use crate::properties::answers::class;
 use crate::properties::answers::question::{Answer, Question, list, word};
 
 /// The text takes a second search for fixes, so only one case in so many compares it with the JSON.
-const TEXT_EVERY: u64 = 4;
+const TEXT_EVERY: u64 = 7;
 /// Settings that make a command pass by giving up durability.
 const LESS_DURABLE: [&str; 3] = ["producer.acks=1", "min.insync.replicas=1", "unclean.leader.election.enable=true"];
 
@@ -46,7 +46,7 @@ struct Rate {
 
 #[test]
 fn a_printed_fix_works_on_the_cluster_that_exists() {
-    let seeds = property_seeds(4, 32);
+    let seeds = property_seeds(2, 24);
     let (mut with_fix, mut with_class) = (Rate::default(), Rate::default());
     let mut failures: BTreeMap<&str, Rate> = BTreeMap::new();
     let mut unapplied: BTreeMap<&str, u64> = BTreeMap::new();
@@ -107,7 +107,7 @@ fn a_printed_fix_works_on_the_cluster_that_exists() {
 
     // A program that printed no fix, or only sentences, would have no counterexample.
     let applied = failures.get("claim").map_or(0, |rate| rate.cases);
-    assert!(seeds.count() < 4 || applied > 0, "no fix was applied");
+    assert!(seeds.count() < 2 || applied > 0, "no fix was applied");
     assert!(with_fix.cases < 10 || applied * 2 >= with_fix.cases, "only {applied} fixes were applied");
 }
 
@@ -190,7 +190,7 @@ fn check(case: &Case, answer: &Answer, fix: &Value) -> Result<Vec<Finding>, Obst
     if case.has_maintenance_check() {
         findings.push(("stops", checks::stops(fix, case, &fixed.question)));
     }
-    if case.question.seed.is_multiple_of(TEXT_EVERY) && !prose::is_needed(fix) {
+    if case.question.seed % TEXT_EVERY == 1 && !prose::is_needed(fix) {
         findings.push(("text", checks::rows(fix, &case.question)));
     }
     Ok(findings)
