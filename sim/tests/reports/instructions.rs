@@ -8,7 +8,7 @@ use crate::common::{
     FIX_RERUNS, apply_edits, assert_contains, assert_exit, command, line_with, of_type, parse_lines, test_dir, write,
 };
 
-const LIGHT: &str = "--kafka-version 3.9.1 --seed 0 --rate 3 --duration 60s --set phases.quiet_hold=2s";
+const LIGHT: &str = "--kafka-version 3.9.1 --seed 0 --rate 3 --duration 70s --set phases.quiet_hold=2s";
 const OWN: &str = "run --cluster conf";
 const REASSIGN: &str =
     "kafka-reassign-partitions.sh --bootstrap-server k1.example:9092 --reassignment-json-file reassign.json --execute";
@@ -76,7 +76,7 @@ fn moves(fix: &Value, file: &str) -> Vec<String> {
 fn a_misplaced_partition_gets_a_printed_plan_that_moves_one_replica() {
     let directory = cluster(&["a", "b", "c", "a"], &[listed("payments", "", &["1,4,2", "2,3,1"])]);
     let report = sim(directory.path(), &format!("{OWN} --fault 'host-crash a for 50s' --max-outage 45s"), 1);
-    let plan = r#"echo '{"version":1,"partitions":[{"partition":0,"replicas":[1,2,3],"topic":"payments"}]}'"#;
+    let plan = r#"echo '{"version":1,"partitions":[{"topic":"payments","partition":0,"replicas":[1,2,3]}]}'"#;
     line_with(&report, &["  Plan ", plan, "> reassign.json"]);
     line_with(&report, &["  Run ", REASSIGN]);
     assert!(!report.contains("  Roll back "), "{report}");
@@ -88,6 +88,7 @@ fn more_replicas_keep_the_present_ones_and_cover_the_topics_that_were_not_simula
     let directory = cluster(&["a", "b", "c"], &listing);
     let fix = first_fix(directory.path(), &format!("{OWN} --topics 1 --fault 'kill broker1 for 50s' --max-outage 45s"));
     assert_eq!(moves(&fix, "reassign.json"), ["audit-0 [1,2,3]", "billing-0 [3,1,2]"]);
+    assert_contains(&fix["hazards"].to_string(), &["also changes 1 topic"]);
     assert_eq!(moves(&fix, "rollback.json"), ["audit-0 [1,2]", "billing-0 [3,1]"]);
     assert_eq!(fix["edits"], Value::Array(Vec::new()));
 }
@@ -195,4 +196,34 @@ fn a_mirrors_buffers_are_edited_in_its_file_and_in_the_brokers_of_one_cluster() 
     );
     apply_edits(directory.path(), &fix);
     sim(directory.path(), &line, 0);
+}
+
+#[test]
+fn a_probe_is_edited_in_its_manifest() {
+    let directory = test_dir();
+    let manifest = r#"apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: kafka}
+spec:
+  replicas: 3
+  serviceName: kafka
+  podManagementPolicy: Parallel
+  template:
+    spec:
+      containers:
+      - image: apache/kafka:3.9.1
+        startupProbe:
+          tcpSocket: {port: 9092}
+          failureThreshold: 3
+        env:
+        - {name: KAFKA_PROCESS_ROLES, value: "broker,controller"}
+        - {name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: "0@kafka-0.kafka:9093,1@kafka-1.kafka:9093,2@kafka-2.kafka:9093"}
+        - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092,CONTROLLER://:9093"}
+        - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
+  volumeClaimTemplates: [{metadata: {name: data}}]
+"#;
+    write(directory.path(), "conf/k.yaml", manifest);
+    let faults = "--broker-start-up 50s --fault 'kill broker1 for 5s' --deny crash-loop";
+    let report = sim(directory.path(), &format!("{OWN} {faults} --topics 1 --partitions 3"), 1);
+    line_with(&report, &["  Edit ", "conf/k.yaml:14: failureThreshold: 20"]);
 }

@@ -23,7 +23,7 @@ faultline.verdict = (title, { status, summary, block, harm, rows }, goTo) => {
   }));
 
   const [prominent, folded] = [true, false].map((wanted) => rows.filter(({ label }) => PROMINENT.includes(label) === wanted));
-  const contents = folded.filter(({ collapsed }) => !collapsed).map(({ label }) => label.toLowerCase()).join(", ");
+  const contents = [...new Set(folded.filter(({ collapsed }) => !collapsed).map(({ label }) => label.toLowerCase()))].join(", ");
   const details = [
     ...rowsOf(block),
     ...(prominent.length > 0 ? [entries(prominent)] : []),

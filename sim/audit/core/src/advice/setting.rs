@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_report::text::command::quoted;
 use faultline_scenario::Scenario;
 use faultline_scenario::node_options::readers;
 use faultline_types::id::Topic;
@@ -37,6 +38,11 @@ impl Setting {
 
     pub(super) fn argument(&self) -> String {
         format!("{}={}", self.key, self.value)
+    }
+
+    /// Returns the flag, quoted for a shell.
+    pub(super) fn flag(&self) -> String {
+        format!("--set {}={}", quoted([&self.key]), quoted([&self.value]))
     }
 
     pub(super) fn with_risk(self, risk: Option<String>) -> Self {

@@ -277,6 +277,13 @@ impl<'a> Writer<'a> {
         push_once(&mut self.out.hazards, text.into());
     }
 
+    /// Adds a hazard that the first block has too.
+    fn urgent_hazard(&mut self, text: impl Into<String>) {
+        let text = text.into();
+        push_once(&mut self.out.urgent, text.clone());
+        self.hazard(text);
+    }
+
     fn step(&mut self, phase: Phase, apply: Vec<String>, undo: Vec<String>) {
         push_once(&mut self.steps, Step { phase, apply, undo });
     }

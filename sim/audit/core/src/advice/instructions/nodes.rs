@@ -76,7 +76,7 @@ impl Writer<'_> {
                 .needs
                 .push("Kafka 4.1 or later, or a new cluster, to change the voters of a static quorum".to_owned());
             self.note(format!(
-                "the static quorum of Kafka {} cannot grow: upgrade to 4.1 or later and audit again for the \
+                "the static quorum of Kafka {} cannot grow: upgrade to 4.1 or later and repeat this command for the \
                      commands, or migrate to a new cluster with these voters",
                 kafka.version
             ));
@@ -315,7 +315,9 @@ impl Writer<'_> {
         }
 
         self.out.edits.push(Edit { file: Some(sibling(like.name, file).display().to_string()), line: None, text });
-        self.hazard("Create a new node's file before the commands, and add your security and tuning properties to it.");
+        self.urgent_hazard(
+            "Create a new node's file before the commands, and add your security and tuning properties to it.",
+        );
     }
 
     /// Returns the commands that start a new node.

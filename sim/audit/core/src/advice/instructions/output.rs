@@ -24,6 +24,9 @@ pub struct Instructions {
     pub rollback: Vec<String>,
     /// Warnings to read first.
     pub hazards: Vec<String>,
+    /// Those of the `hazards` without which the other rows would mislead.
+    #[serde(skip)]
+    pub urgent: Vec<String>,
     /// Name and content of each file that the commands read.
     pub plans: Vec<(String, String)>,
     /// The brokers, sites and releases that the change needs, and that do not exist yet.
@@ -42,18 +45,17 @@ impl Instructions {
     }
 
     /// Returns the labelled rows that have lines, in the order in which to follow them. Only `is_complete` rows have
-    /// the warnings, the rollback, long plans, and a line for each file.
+    /// all warnings, the rollback, long plans, and a line for each file.
     pub fn rows(&self, is_complete: bool) -> Vec<(&'static str, Vec<String>)> {
         let [run, roll_back] = Self::COMMAND_LABELS;
-        let further = |lines: &[String]| if is_complete { lines.to_vec() } else { Vec::new() };
         let edits = if is_complete { self.edits.clone() } else { folded(&self.edits) };
         let mut rows = vec![
             ("Needs", self.needs.clone()),
-            ("Warning", further(&self.hazards)),
+            ("Warning", if is_complete { self.hazards.clone() } else { self.urgent.clone() }),
             ("Plan", self.plan_lines(is_complete)),
             (run, self.commands.clone()),
             ("Edit", edits.iter().map(ToString::to_string).collect()),
-            (roll_back, further(&self.rollback)),
+            (roll_back, if is_complete { self.rollback.clone() } else { Vec::new() }),
         ];
         rows.retain(|(_, lines)| !lines.is_empty());
         rows
@@ -81,7 +83,9 @@ impl Instructions {
         self.rollback.splice(..0, other.rollback);
         self.plans.extend(other.plans);
         self.moved_replicas += other.moved_replicas;
-        for (own, more) in [(&mut self.hazards, other.hazards), (&mut self.needs, other.needs)] {
+        for (own, more) in
+            [(&mut self.hazards, other.hazards), (&mut self.urgent, other.urgent), (&mut self.needs, other.needs)]
+        {
             more.into_iter().for_each(|text| push_once(own, text));
         }
     }

@@ -1,7 +1,6 @@
 //! The instructions for a fix of a run, whose settings may concern servers, clients, mirrors and supervisors.
 
 use faultline_analysis::timeline::many;
-use faultline_report::text::command::quoted;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::CensusTopic;
 use faultline_scenario::not_simulated::first_few;
@@ -45,7 +44,9 @@ pub(in crate::advice) fn of_run(
         writer.repair(repairs);
         if *unsimulated > 0 {
             let topics = many(*unsimulated as u64, "topic");
-            writer.hazard(format!("This also changes {topics} with the same settings that the run did not simulate."));
+            writer.urgent_hazard(format!(
+                "This also changes {topics} with the same settings that the run did not simulate."
+            ));
         }
         all.extend(writer.finish());
     }
@@ -64,11 +65,11 @@ fn overridden(origin: &dyn Origin, scenario: &Scenario, change: &Change) -> Vec<
             let (cluster, target) = Target::of(&setting.key, scenario);
             own.overrides(target) && own_cluster.zip(cluster).is_none_or(|(own, other)| own == other)
         };
-        let flags = Vec::from_iter(change.settings.iter().filter(is_undone).map(|it| quoted([it.argument()])));
+        let flags = Vec::from_iter(change.settings.iter().filter(is_undone).map(Setting::flag));
         if !flags.is_empty() {
-            let flags = flags.join(" --set ");
+            let flags = flags.join(" ");
             notes.push(Edit::note(format!(
-                "the command: its --set {key} overrides the files, so add `--set {flags}` after it"
+                "the command: its --set {key} overrides the files, so add `{flags}` after it"
             )));
         }
     }
@@ -130,7 +131,7 @@ impl Writer<'_> {
         let thin = Vec::from_iter(heirs.filter(|it| it.replication_factor <= min_isr).map(|it| it.name.clone()));
         if !thin.is_empty() {
             let names = first_few(&thin);
-            self.hazard(format!("With {key}={value}, these topics have no replica to spare: {names}."));
+            self.urgent_hazard(format!("With {key}={value}, these topics have no replica to spare: {names}."));
         }
     }
 

@@ -1,6 +1,5 @@
 //! Makes the settings of a fix in a scenario file. Each edit is checked by parsing the result.
 
-use faultline_report::text::command::quoted;
 use faultline_scenario::Scenario;
 use faultline_scenario::workload::TopicSpec;
 use faultline_scenario::yaml::node::Node;
@@ -32,7 +31,7 @@ pub(super) fn edits(origin: &dyn Origin, change: &Change, transitions: &[Transit
     for setting in &change.settings {
         match draft.with_setting(setting) {
             Some(edited) => draft = edited,
-            None => notes.push(Edit::note(format!("the command: add `--set {}`", quoted([setting.argument()])))),
+            None => notes.push(Edit::note(format!("the command: add `{}`", setting.flag()))),
         }
     }
     Some([draft.edits(), notes].concat())

@@ -45,6 +45,12 @@ impl Writer<'_> {
                 if is_dynamic || self.is_stored(key) {
                     self.set_default(key, value);
                 }
+                if self.before.1.reading.is_live && (is_dynamic || key == "num.replica.fetchers") {
+                    self.hazard(format!(
+                        "A dynamic {key} of a single broker overrides the files and the cluster's default. \
+                         `kafka-configs.sh --describe --entity-type brokers` lists such values."
+                    ));
+                }
             }
         }
     }

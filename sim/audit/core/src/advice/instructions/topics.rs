@@ -201,7 +201,7 @@ impl Writer<'_> {
              `kafka-topics.sh --describe` to get the plan"
         ));
         if self.steps.iter().any(|step| step.phase == Phase::Tighten) {
-            self.hazard(
+            self.urgent_hazard(
                 "Reassign before you raise min.insync.replicas: a partition with too few replicas refuses writes.",
             );
         }
