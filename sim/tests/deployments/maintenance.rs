@@ -11,7 +11,7 @@ use crate::common::{
 
 /// Writes three combined KRaft nodes and a broker, and a listing with one partition for each of `topics`: its name, its
 /// properties, and the end of its line.
-fn write_cluster(directory: &Path, topics: &[(&str, &str, &str)]) {
+pub(super) fn write_cluster(directory: &Path, topics: &[(&str, &str, &str)]) {
     for id in 1..=4 {
         let roles = if id < 4 { "broker,controller" } else { "broker" };
         let voters = "controller.quorum.voters=1@k1:9093,2@k2:9093,3@k3:9093\ncontroller.listener.names=CONTROLLER";
@@ -33,7 +33,7 @@ fn check(directory: &Path, faults: &[&str], status: i32) -> Value {
     of_type(&parse_lines(&assert_exit(&sim(directory, &words), status)), "maintenance").clone()
 }
 
-const HEALTHY: (&str, &str, &str) = ("__consumer_offsets", "", "Leader: 2 Replicas: 2,3,4 Isr: 2,3,4");
+pub(super) const HEALTHY: (&str, &str, &str) = ("__consumer_offsets", "", "Leader: 2 Replicas: 2,3,4 Isr: 2,3,4");
 
 #[test]
 fn a_stop_names_the_partitions_that_it_affects_and_what_to_wait_for() {

@@ -3,6 +3,7 @@
 mod bootstrap;
 mod coordinators;
 mod maintenance;
+mod maintenance_fixes;
 mod migration;
 mod mirrors;
 mod observers;

@@ -103,6 +103,8 @@ fn the_wait_of_a_parallel_set_depends_on_the_version_of_kubernetes() {
     assert_verdict(&run(&files, &[ROLL]), "CANNOT JUDGE", &parts);
     assert_verdict(&run(&files, &[ROLL, &confirmed.replace(' ', "=")]), "SAFE", &["Kubernetes is 1.34 or later"]);
 
+    assert_verdict(&run(&files, &[ROLL, "--set=supervisor.brokers.pod_management=ordered"]), "SAFE", &[]);
+
     let ignored = run(&files, &[ROLL, "--set=supervisor.brokers.min_ready=0s"]);
     assert_contains(&ignored, &["Set spec.minReadySeconds=", "only Kubernetes 1.34 or later waits for that"]);
 }

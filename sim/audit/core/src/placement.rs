@@ -86,13 +86,21 @@ impl Placer {
         });
 
         while replicas.len() < factor {
-            let free = self.layout.brokers.iter().zip(self.load.values()).filter(|((id, _), _)| !replicas.contains(id));
-            let best = free.min_by_key(|((_, site), load)| (counts.get(*site).copied().unwrap_or(0), **load));
-            let Some(((&id, &site), _)) = best else { return };
-            replicas.push(id);
-            *counts.entry(site).or_insert(0) += 1;
-            *self.load.entry(id).or_default() += 1;
+            if self.add(replicas, |_| true).is_none() {
+                return;
+            }
         }
+    }
+
+    /// Adds a replica on the emptiest allowed broker of the partition's emptiest site; `None` if no broker is left.
+    pub(super) fn add(&mut self, replicas: &mut Vec<BrokerId>, is_allowed: impl Fn(BrokerId) -> bool) -> Option<()> {
+        let in_site = |site| replicas.iter().filter(|id| self.layout.brokers.get(id) == Some(site)).count();
+        let brokers = self.layout.brokers.iter().zip(self.load.values());
+        let free = brokers.filter(|((id, _), _)| !replicas.contains(id) && is_allowed(**id));
+        let ((&id, _), _) = free.min_by_key(|((_, site), load)| (in_site(*site), **load))?;
+        replicas.push(id);
+        *self.load.entry(id).or_default() += 1;
+        Some(())
     }
 }
 

@@ -18,7 +18,7 @@ use super::{observers, servers};
 /// Lowest replication factor to which a topic is raised. With two replicas, any maintenance leaves a single copy.
 pub(super) const USUAL_FACTOR: usize = 3;
 /// Lowest `min.insync.replicas` to which a topic is lowered. With 1, an acknowledged record may have a single copy.
-const SAFE_MIN_ISR: usize = 2;
+pub(super) const SAFE_MIN_ISR: usize = 2;
 
 /// The cluster with the changes so far.
 struct Repair<'a> {

@@ -1,7 +1,10 @@
 //! Rolls whose verdict depends on rates that no run has.
 
 use faultline_audit::maintenance::{Report, Source};
+use faultline_audit_core::advice::NoFiles;
+use faultline_report::rerun::budget::Budget;
 use faultline_report::result::gates::Gates;
+use faultline_scenario::Scenario;
 use faultline_types::id::BrokerId;
 
 use super::{ROLL, RollCase, parse, run};
@@ -40,6 +43,17 @@ impl Cluster {
     }
 
     fn check(&self, fault: &str) -> String {
+        self.report(fault).1.text(false)
+    }
+
+    fn fixes(&self, fault: &str) -> String {
+        let (scenario, mut report) = self.report(fault);
+        // That is enough for one check, and for no run of the everyday failures.
+        report.find_fixes(&scenario, &Gates::default(), &NoFiles, Budget { runs: 1, events: 0 });
+        report.fix_text(false)
+    }
+
+    fn report(&self, fault: &str) -> (Scenario, Report) {
         let Self { timers, min_isr, topic_options, start, .. } = self;
         let yaml = format!(
             "topology: {{sites: [dc], hosts: {{k1: {{site: dc}}, k2: {{site: dc}}, k3: {{site: dc}}, app: {{site: dc}}}}}}
@@ -63,7 +77,8 @@ start: {{{start}}}"
             census.write_rates = (1..=3).map(|id| (BrokerId(id), rate)).collect();
             census.reading.throttles = self.throttles.iter().map(|(id, rate)| (BrokerId(*id), *rate)).collect();
         }
-        Report::new(&scenario, census, source, &Gates::default()).unwrap().text(false)
+        let report = Report::new(&scenario, census, source, &Gates::default()).unwrap();
+        (scenario, report)
     }
 
     /// Asserts the verdict, and some parts of the answer.
@@ -86,7 +101,8 @@ fn the_oracle_sees_the_outage_of_a_statefulset_without_probes() {
 fn a_statefulset_outruns_a_busy_broker_unless_it_has_the_recommended_min_ready() {
     let hasty = Cluster::live(STATEFUL_SET, 40 * MB);
     let stop = "stop broker 2 while broker 3 is still catching up";
-    hasty.assert(ROLL, "UNSAFE", &[stop, "7.3 s too early", "Set spec.minReadySeconds=60,", "40.0 MB/s, as measured"]);
+    hasty.assert(ROLL, "UNSAFE", &[stop, "7.3 s too early", "40.0 MB/s, as measured"]);
+    assert_contains(&hasty.fixes(ROLL), &["Set spec.minReadySeconds=60.", "The check then says SAFE."]);
 
     Cluster::live(&format!("{STATEFUL_SET}, min_ready: 60s"), 40 * MB).assert(ROLL, "SAFE", &["53 s of slack"]);
 }
@@ -124,6 +140,19 @@ fn a_roll_that_waits_for_full_isrs_is_safe_unless_the_wait_is_too_long() {
 #[test]
 fn a_roll_that_kills_its_brokers_is_unsafe_however_quickly_simulated_ones_stop() {
     Cluster::live("platform: kubernetes, pre_stop: 60s", 0).assert(ROLL, "UNSAFE", &["only 2.0 s to shut down"]);
+    let fixes = Cluster::live("platform: kubernetes, pre_stop: 60s", 0).fixes(ROLL);
+    assert_contains(&fixes, &["Set supervisor.brokers.grace=150s.", "The check then says SAFE."]);
+}
+
+#[test]
+fn a_stop_must_leave_an_earlier_broker_the_time_to_copy_what_it_missed() {
+    // Broker 1 has started after 620 s, and lacks 24.8 GB.
+    let stops = |at: u32| format!("stop broker1 at 0s for 10m; stop broker2 at {at}s for 5s");
+    let cluster = Cluster::live("platform: kubernetes", 40 * MB);
+    let harm = "stops broker 2 while broker 1 is still catching up";
+    cluster.assert(&stops(630), "UNSAFE", &[harm, "Stop broker 2 only once broker 1 is back in the ISRs"]);
+    cluster.assert(&stops(900), "CANNOT JUDGE", &["--set start.copy_rate"]);
+    cluster.assert(&stops(1_800), "SAFE", &[]);
 }
 
 #[test]

@@ -52,6 +52,11 @@ impl Quorum {
         self.margin_today()?.checked_sub(self.stopping)
     }
 
+    /// Returns whether the maintenance would leave no majority even if all voters were running.
+    pub const fn is_too_small(&self) -> bool {
+        self.stopping > 0 && self.stopping * 2 >= self.voters
+    }
+
     /// Like [`Self::margin`], without the maintenance.
     pub fn margin_today(&self) -> Option<usize> {
         if self.is_lost {
@@ -228,6 +233,11 @@ impl Effect {
     /// Returns whether partitions or the quorum are affected.
     pub fn is_unsafe(&self) -> bool {
         !self.affected.is_empty() || self.quorum.margin().is_none()
+    }
+
+    /// Returns whether they would be affected even with every server running and in sync.
+    pub fn needs_change(&self) -> bool {
+        !self.lacks_replicas.is_empty() || self.quorum.is_too_small()
     }
 
     /// Records a topic whose replicas could be on any of the brokers that are down.

@@ -97,6 +97,9 @@ pub struct Timing {
     /// A sentence on the time to leave between two stops, if the schedule may leave too little.
     #[serde(skip)]
     pub longer_gap: Option<String>,
+    /// The brokers that a roll gives no time to shut down.
+    #[serde(skip)]
+    pub(crate) killed: Vec<BrokerId>,
     /// The smallest ISR of the users' partitions in the runs.
     pub smallest_isr: Option<usize>,
     /// A clause on why there is no margin, although each stop leaves one by itself.
@@ -246,6 +249,7 @@ impl Timing {
             self.doubt = race.doubt;
         }
         self.log_recovery = self.check_recovery(scenario, subject, &race.killed);
+        self.killed = race.killed;
         Ok(())
     }
 

@@ -5,6 +5,7 @@ mod coordinators;
 mod deferrals;
 mod extremes;
 mod figures;
+mod fixes;
 mod links;
 mod migration;
 mod procedure;
@@ -13,6 +14,7 @@ mod remedies;
 use std::collections::BTreeSet;
 
 use faultline_analysis::timeline::{about, many};
+use faultline_audit_core::advice::maintenance::Fix;
 use faultline_audit_core::maintenance::{Check, Condition, Effect, Partitions, Timing};
 use faultline_report::result::gates::Gates;
 use faultline_report::text::summary;
@@ -65,6 +67,8 @@ pub struct Report {
     extremes: Option<Extremes>,
     /// The unread timers on which the verdict does not depend.
     bounded: Vec<String>,
+    /// The tested fixes; `None` without a search.
+    fixes: Option<Vec<Fix>>,
 }
 
 impl Report {
@@ -144,6 +148,7 @@ impl Report {
             doubts,
             extremes: None,
             bounded: Vec::new(),
+            fixes: None,
         })
     }
 
@@ -351,6 +356,7 @@ impl Report {
             "untested_links": self.links_json(), "stuck_partitions": self.stuck_json(), "windows": self.windows_json(),
             "caveats": self.caveats(), "groups_error": self.check.subject.census.groups_error,
             "migration": self.migrating(), "assumed_down": self.assumed_down_json(),
+            "fixes": Vec::from_iter(self.fixes.iter().flatten().map(Fix::json)),
         })
     }
 }

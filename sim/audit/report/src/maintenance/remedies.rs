@@ -44,16 +44,21 @@ impl Report {
         if !effect.lacks_replicas.is_empty() {
             let topics = first_few(&Vec::from_iter(effect.lacks_replicas.keys()));
             let all = counted(&effect.lacks_replicas);
-            let fewer = if effect.down.nodes.len() > 1 { "stop fewer brokers at a time, or " } else { "" };
-            lines.push(format!("Waiting does not help {all} of {topics}: {fewer}add replicas on other brokers first."));
+            lines.push(format!(
+                "Waiting does not help {all} of {topics}: too few replicas stay, even if all are in sync."
+            ));
         }
         lines.extend(self.timing.as_ref().and_then(|timing| timing.longer_gap.clone()));
         lines.extend(self.longer_wait());
         lines
     }
 
-    /// Returns the setting with which a roll would wait long enough for its brokers.
+    /// Returns the setting with which a roll would wait long enough for its brokers. It settles a doubt, for which there
+    /// is no search.
     fn longer_wait(&self) -> Option<String> {
+        if self.is_unsafe() {
+            return None;
+        }
         let roll = self.timing.as_ref()?.roll.as_ref()?;
         let (key, min_ready) = (roll.min_ready_key.as_ref()?, roll.min_ready_ns?);
         // Kubernetes takes a number of seconds.

@@ -7,6 +7,7 @@ use std::path::Path;
 use faultline_audit::maintenance::{self, HiddenTarget, Report, Source};
 use faultline_audit_core::maintenance::is_maintenance;
 use faultline_import::{is_listing, listing_filter};
+use faultline_report::rerun::budget::Budget;
 use faultline_report::result::gates::Gates;
 use faultline_scenario::census::{Census, Fact, Unread};
 use faultline_scenario::deployment::ProcessKind;
@@ -18,6 +19,7 @@ use crate::options::args::{Format, RunArgs, RunFlags};
 use crate::options::cluster::Chosen;
 use crate::options::invocation::Invocation;
 use crate::options::live::LiveArgs;
+use crate::output::reruns;
 use crate::{Exit, Failure};
 
 /// Prints the check, and returns its exit status; `None` if the command asks for something else. `scenario` is the
@@ -31,7 +33,7 @@ pub(super) fn check(
     gates: &Gates,
     scenario: &Scenario,
     chosen: &mut Chosen,
-    out: &mut impl Write,
+    out: &mut dyn Write,
     invocation: &Invocation,
 ) -> Result<Option<Exit>, Failure> {
     let is_live = !live.bootstrap_server.is_empty();
@@ -98,18 +100,32 @@ pub(super) fn check(
         }
     }
 
-    let report = Report::new(&scenario, std::mem::take(census), source, gates).map_err(Failure::Input)?;
+    let mut report = Report::new(&scenario, std::mem::take(census), source, gates).map_err(Failure::Input)?;
     let output = &args.flags.output;
+    let is_full_text = output.format == Format::Text && !output.quiet;
+    if is_full_text {
+        write!(out, "{}", report.text(output.laws))?;
+        out.flush()?;
+    }
+
+    if report.needs_change() && (is_full_text || output.format == Format::Json) {
+        let budget = reruns::budget(Budget::QUICK)?;
+        if budget.runs > 0 {
+            chosen.censuses[position].clone_from(report.census());
+            let origin = args.cluster.origin(args.scenario.as_deref(), &chosen.censuses, invocation)?;
+            report.find_fixes(&scenario, gates, &origin, budget);
+        }
+    }
     match output.format {
         Format::Json => writeln!(out, "{}", report.json())?,
         Format::Text if output.quiet && report.is_safe() => {}
         Format::Text if output.quiet => writeln!(out, "{}", report.text(false).lines().next().unwrap_or_default())?,
-        Format::Text => write!(out, "{}", report.text(output.laws))?,
+        Format::Text => write!(out, "{}", report.fix_text(output.laws))?,
     }
-    if output.format == Format::Text && !output.quiet {
+    if is_full_text {
         // A run that follows searches for a fix, and prints the remarks.
         let has_run = needs_run(&args.flags, invocation);
-        if report.needs_run() && !has_run {
+        if report.needs_run() && !has_run && !report.has_fix() {
             writeln!(out, "\nAdd -v to see the run, and to search for a fix.")?;
         }
         // For a listing alone, they would describe invented zones and voters.

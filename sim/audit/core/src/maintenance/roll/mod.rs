@@ -45,6 +45,9 @@ pub struct RollTiming {
     pub min_ready_ns: Option<Span>,
     /// The name of that setting in the user's own file.
     pub min_ready_key: Option<String>,
+    /// The node that needs the longest wait.
+    #[serde(skip)]
+    pub(crate) min_ready_node: Option<BrokerId>,
     /// Whether that setting is for a `Parallel` StatefulSet, in which Kubernetes before 1.34 ignores it.
     #[serde(skip)]
     pub is_parallel: bool,
@@ -77,6 +80,7 @@ struct LongerWait {
     /// The name of the setting in the user's own file.
     key: String,
     value: Span,
+    node: BrokerId,
     /// Whether any of the nodes that need it is in a `Parallel` StatefulSet.
     is_parallel: bool,
 }
@@ -144,7 +148,7 @@ impl Race {
             && let (Some(timing), Some(wait)) = (&mut race.timing, race.min_ready.take())
         {
             (timing.min_ready_key, timing.min_ready_ns) = (Some(wait.key), Some(wait.value));
-            timing.is_parallel = wait.is_parallel;
+            (timing.min_ready_node, timing.is_parallel) = (Some(wait.node), wait.is_parallel);
         }
         Ok(race)
     }
@@ -185,6 +189,7 @@ impl Race {
                     next_stop_ns: allowed,
                     min_ready_ns: None,
                     min_ready_key: None,
+                    min_ready_node: None,
                     is_parallel: false,
                     copy,
                 });
@@ -290,6 +295,7 @@ impl Roll<'_> {
         let mut all_timers = late.iter().filter_map(|id| timers(kafka, *id));
         Some(LongerWait {
             key: own_key(kafka, node, "min_ready"),
+            node,
             value: ROUNDING * needed.as_ns().div_ceil(ROUNDING.as_ns()),
             is_parallel: all_timers.any(|own| own.platform == Platform::StatefulSet && own.is_parallel),
         })
