@@ -48,7 +48,8 @@ pub(super) fn effect(before: &Side<'_>, after: &Side<'_>) -> Result<(), String> 
     ensure!(!has_same_steps || !before.case.deployment.acts_like(&after.case.deployment), "nothing has changed");
 
     let [old, new] = [before, after].map(|side| &side.answer.line("end")["fingerprint"]);
-    ensure!(old.is_null() || old != new, "the run is the same, event for event");
+    // A fix of an UNSAFE stop addresses the check, and need not change a run that passed.
+    ensure!(!before.answer.is_red() || old != new, "the run is the same, event for event");
     Ok(())
 }
 
