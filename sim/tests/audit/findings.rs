@@ -91,7 +91,7 @@ fn a_single_zookeeper_server_gets_two_more() {
     assert_audit(
         "--cluster|one-zookeeper",
         1,
-        &["Fix", "a new host zk2.", "a new host zk3.", "zookeeper.connect", "Recommendation", "It adds 2 machines."],
+        &["Add a ZooKeeper server", "Add a ZooKeeper server", "zookeeper.connect", "Needs", "It adds 2 machines."],
     );
 }
 
@@ -242,4 +242,17 @@ fn a_default_that_the_files_have_is_not_recommended() {
     let arguments = format!("--kafka-version|3.6.2|--cluster|{}", directory.path().display());
     let report = assert_misses_kill(&arguments, &["Raise the replication factor of __consumer_offsets to 3"]);
     assert!(!report.contains("Set offsets.topic.replication.factor"), "{report}");
+}
+
+#[test]
+fn two_new_servers_in_one_site_have_a_line_each() {
+    let directory = test_dir();
+    for id in 1..=3 {
+        let properties = format!(
+            "broker.id={id}\nlisteners=PLAINTEXT://kafka{id}:9092\nzookeeper.connect=zk1\ndefault.replication.factor=3\n"
+        );
+        std::fs::write(directory.path().join(format!("{id}.properties")), properties).unwrap();
+    }
+    let arguments = format!("--survive|host-lost|--kafka-version|3.6.2|--cluster|{}", directory.path().display());
+    assert_audit(&arguments, 1, &["Fix", "on a new host zk2", "on a new host zk3", "Recommendation"]);
 }
