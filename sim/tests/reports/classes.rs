@@ -96,7 +96,7 @@ fn a_second_ensemble_and_a_fenced_controller_are_beyond_the_design() {
     let report = red("stretch-cluster --topics 1 --partitions 4 --rate 2", &faults, "");
     line_with(&report, &["Class ", "A failure beyond what", "without the second ZooKeeper ensemble"]);
 
-    let report = red(THREE_ZONES, &["stall-disk controller for 45s"], "--deny degraded");
+    let report = red(THREE_ZONES, &["stall-disk controller for 60s"], "--deny degraded");
     line_with(&report, &["Class ", "A failure beyond what", "and fences it"]);
 }
 

@@ -6,6 +6,7 @@ mod chains;
 mod classes;
 mod first_block;
 mod first_screen;
+mod fixes;
 mod flaps;
 mod harm;
 mod incidents;
