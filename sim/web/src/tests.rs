@@ -332,13 +332,14 @@ fn the_edits_of_a_fix_name_the_dropped_files() {
     let properties = [1, 2, 3].map(|id| {
         format!(
             "broker.id={id}\nlisteners=PLAINTEXT://kafka{id}:9092\nzookeeper.connect=zk1,zk2,zk3\n\
-             zookeeper.session.timeout.ms=50000\ndefault.replication.factor=3\n"
+             zookeeper.session.timeout.ms=80000\ndefault.replication.factor=3\n"
         )
     });
     let [one, two, three] = properties.each_ref().map(String::as_str);
     let source = files(&[("1.properties", one), ("2.properties", two), ("3.properties", three)]);
     let broker = json!({"type": "process", "name": "broker1"});
-    let experiment = edit(&open(&source).unwrap(), &add(&broker, "kill", 10_000)).unwrap();
+    let kill = json!({"type": "add", "target": broker, "action": "kill", "period": {"at": 10_000, "duration": 90_000}});
+    let experiment = edit(&open(&source).unwrap(), &kill).unwrap();
     let explained = ask(&json!({"type": "explain", "experiment": experiment, "source": source})).unwrap();
     let rows = explained["fixes"][0]["rows"].to_string();
     assert!(rows.contains("2.properties:4: zookeeper.session.timeout.ms="), "{rows} {}", explained["header"]["block"]);
