@@ -337,7 +337,7 @@ fn the_edits_of_a_fix_name_the_dropped_files() {
     });
     let [one, two, three] = properties.each_ref().map(String::as_str);
     // By default, ZooKeeper would shorten that session to 40 s.
-    let ensemble = "tickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxSessionTimeout=80000\n\
+    let ensemble = "dataDir=/data\ntickTime=2000\ninitLimit=10\nsyncLimit=5\nmaxSessionTimeout=80000\n\
                     server.1=zk1:2888:3888\nserver.2=zk2:2888:3888\nserver.3=zk3:2888:3888\n";
     let source = files(&[("1.properties", one), ("2.properties", two), ("3.properties", three), ("zoo.cfg", ensemble)]);
     let broker = json!({"type": "process", "name": "broker1"});
