@@ -144,13 +144,20 @@ pub(crate) fn remedies<'a>(tested: &[String], causes: impl IntoIterator<Item = &
             lines.push(advice.clone());
         }
     }
-    lines.retain(|line| !repeats(line, tested));
+
+    // The rest of such advice is an addition to the tested fix, so it follows that.
+    let repeating =
+        Vec::from_iter(lines.extract_if(.., |line| without_repeats(line, tested).as_deref() != Some(line.as_str())));
+    lines.extend(repeating.iter().filter_map(|advice| without_repeats(advice, tested)));
     lines
 }
 
-/// Returns whether a line is untested advice with which a tested fix begins.
-pub(crate) fn repeats(line: &str, tested: &[String]) -> bool {
-    line.strip_prefix(&as_advice("")).is_some_and(|advice| tested.iter().any(|fix| fix.starts_with(advice)))
+/// Returns a line without the untested advice that a tested fix has too; `None` if nothing else remains.
+pub(crate) fn without_repeats(line: &str, tested: &[String]) -> Option<String> {
+    let Some(advice) = line.strip_prefix(&as_advice("")) else { return Some(line.to_owned()) };
+    let is_new = |sentence: &&str| !tested.iter().any(|fix| fix.contains(sentence.trim_end()));
+    let rest = String::from_iter(advice.split_inclusive(". ").filter(is_new));
+    if rest.is_empty() { None } else { Some(as_advice(rest.trim_end())) }
 }
 
 fn shown_causes(result: &RunResult, verbose: bool) -> Vec<&Cause> {

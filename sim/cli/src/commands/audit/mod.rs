@@ -25,7 +25,7 @@ use crate::options::changes::Changes;
 use crate::options::cluster::{Chosen, Reassignment};
 use crate::options::invocation::Invocation;
 use crate::options::{gate, plan, repeat};
-use crate::{Exit, Failure, input, output};
+use crate::{Exit, Failure, output};
 
 /// Number of partitions above which a missed goal is printed before anything is simulated.
 const LARGE: u64 = 1_000;
@@ -106,7 +106,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
             write!(out, "{}", text::closing(&report, options.verbose))?;
             if wants_annotations(options.annotate) {
                 report
-                    .diagnostics(&read_files(args, invocation)?)
+                    .diagnostics(&args.cluster.editable(args.scenario.as_deref(), invocation)?)
                     .iter()
                     .try_for_each(|it| out.write_annotations(&it.github()))?;
             }
@@ -189,7 +189,7 @@ fn simulate(
     }
     print(text::simulated(report, is_early))?;
     let with_emergencies = options.emergency || matches!(args.format, Format::Json) && !options.goal_only;
-    Ok(report.recommend(&read_files(args, invocation)?, with_emergencies, work)?)
+    Ok(report.recommend(&args.cluster.editable(args.scenario.as_deref(), invocation)?, with_emergencies, work)?)
 }
 
 impl From<Error> for Failure {
@@ -207,15 +207,6 @@ impl Pool for Work {
         let results = Self::map(self, 0..count, task);
         if results.len() as u64 == count { Ok(results.into_values().collect()) } else { Err(Interrupted) }
     }
-}
-
-/// Returns the path and content of each file that describes the cluster.
-fn read_files(args: &AuditArgs, invocation: &Invocation) -> Result<Vec<(String, String)>, Failure> {
-    let mut files = args.cluster.files(&[], invocation)?.editable();
-    if let Some(name) = args.scenario.as_ref().filter(|name| Path::new(name).is_file()) {
-        files.extend(input::read_properties(Path::new(name)).ok().map(|text| (name.clone(), text)));
-    }
-    Ok(files)
 }
 
 fn write(path: &Path, text: &str) -> Result<(), Failure> {

@@ -392,7 +392,7 @@ impl<'a> Summary<'a> {
             tested => result.first_fix.clone().or(tested),
         };
         rows(&mut out, "Class", class::of(result).map(Classification::text));
-        let of_violation = of_violation.filter(|advice| !details::repeats(advice, fix.as_slice()));
+        let of_violation = of_violation.and_then(|advice| details::without_repeats(&advice, fix.as_slice()));
         for (label, lines) in crate::result::steps::rows(result, fix.into_iter().chain(of_violation), false) {
             rows(&mut out, label, lines);
         }
