@@ -187,5 +187,4 @@ fn of_two_bugs_that_a_harm_needs_the_one_with_a_release_is_the_first_fix() {
         &report,
         &["Fix ", "Upgrade: resign-on-auth-event is fixed in 3.0.1, 3.1.0. Rerun without the bug: write"],
     );
-    assert!(!report.contains("(not simulated) Upgrade"), "{report}");
 }

@@ -271,3 +271,12 @@ pub fn expectations(results: &CheckResults) -> String {
     }
     out
 }
+
+#[test]
+fn advice_loses_the_sentences_that_a_tested_fix_has() {
+    let tested = ["Upgrade: a is fixed in 3.0.1. Rerun without the bug: write outage 9 min -> 19 s.".to_owned()];
+    let rest = |advice: &str| without_repeats(&as_advice(advice), &tested);
+    assert_eq!(rest("Upgrade: a is fixed in 3.0.1."), None);
+    assert_eq!(rest("Upgrade: a is fixed in 3.0.1. No release fixes b."), Some(as_advice("No release fixes b.")));
+    assert_eq!(without_repeats(&tested[0], &tested).as_ref(), Some(&tested[0]));
+}
