@@ -25,6 +25,7 @@ class Cluster extends Lab {
     final boolean kraft = !Files.exists(WORK.resolve("zk1"));
     Admin admin;
     private final Map<String, Set<String>> acknowledged = new HashMap<>();
+    private int nextKey;
 
     static void run(Experiment<Cluster> experiment) {
         conduct(new Cluster(), experiment);
@@ -123,7 +124,7 @@ class Cluster extends Lab {
         try (var producer = producer("acks", "all", "request.timeout.ms", "5000", "delivery.timeout.ms", "30000")) {
             var sent = new HashMap<String, Future<?>>();
             for (int i = 0; i < count; i++) {
-                String key = "" + (keys.size() + i);
+                String key = "" + nextKey++;
                 sent.put(key, producer.send(new ProducerRecord<>(topic, 0, key, "x".repeat(1000))));
             }
             for (var record : sent.entrySet()) {
@@ -132,6 +133,11 @@ class Cluster extends Lab {
             }
         }
         print("%d %s acknowledged with acks=all", count, count == 1 ? "record" : "records");
+    }
+
+    /** Makes {@link #countMissing} count only later records. */
+    void forgetAcknowledged(String topic) {
+        acknowledged.remove(topic);
     }
 
     boolean hasFullIsr(String topic) throws Exception {
