@@ -157,7 +157,10 @@ pub(super) fn check_survey(question: &Question, answer: &Answer) -> Result<(), S
     ensure!(summary["status"] == answer.summary()["status"], "survey has {}: {}", summary["status"], answer.headline());
 
     let page = page_data(&out.path().join("index.html"));
-    check_campaign_blocks(&first_block(&text(&survey)), &page, &read("survey.xml"), &summary)?;
+    // A campaign's row on other seeds is about its fix, and belongs to its first block.
+    let printed = text(&survey);
+    let block = String::from_iter(printed.split_inclusive('\n').take_while(|line| *line != "\n"));
+    check_campaign_blocks(&block, &page, &read("survey.xml"), &summary)?;
     check_campaign_marks(answer, &[text(&survey), page.to_string(), read("survey.xml")])?;
 
     // A violation's cause is worded for its whole group.
