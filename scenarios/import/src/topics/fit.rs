@@ -209,6 +209,13 @@ fn adopt_size(
         findings.assume(declared.place(), format!("{size}; overriding the brokers' `{prefix}.*`"));
         *kafka = changed;
     }
+
+    // With three replicas, the loss of any one broker moves a coordinator wherever the partitions are.
+    if !topic.placement.is_empty() && factor < 3 && (factor as usize) < sites.len() {
+        let name = &topic.name;
+        let advice = "a fault of a named broker may miss the real coordinator. Use `coordinator-of`, or `sim audit`";
+        findings.warn(declared.place(), format!("a run places `{name}` afresh, so {advice}"));
+    }
 }
 
 /// Returns the replication factor of a topic in a run. It is lower than the real one if too few brokers are left
