@@ -111,3 +111,109 @@ fn a_roll_that_outruns_its_brokers_is_safe_after_the_printed_edit() {
     fs::write(dir.path().join(edit["file"].as_str().unwrap()), lines.join("\n")).unwrap();
     ask(dir.path(), "two.yaml", &["rolling-restart"], "0", 0);
 }
+
+fn position(text: &str, part: &str) -> usize {
+    text.find(part).unwrap_or_else(|| panic!("no {part} in {text}"))
+}
+
+#[test]
+fn the_fix_of_a_run_says_that_the_check_still_fails_the_command() {
+    let dir = test_dir();
+    let topic = |unclean| format!("min.insync.replicas=1,unclean.leader.election.enable={unclean}");
+    let pair = "Leader: 1 Replicas: 1,4 Isr: 1,4";
+    write_cluster(dir.path(), &[HEALTHY, ("metrics", &topic(true), pair)]);
+    let flags = format!("{LISTING} --max-lost 0");
+    let faults = ["stop broker4 at 5s for 20s", "kill broker1 at 20s for 50s"];
+
+    let text = ask(dir.path(), &flags, &faults, "3", 1);
+    assert!(position(&text, "  Check      UNSAFE") < position(&text, "  Why "), "{text}");
+    assert_contains(&text, &["enable=false", "It still misses the check before maintenance (UNSAFE)."]);
+    assert!(!text.contains("the same faults pass"), "{text}");
+
+    write_cluster(dir.path(), &[HEALTHY, ("metrics", &topic(false), pair)]);
+    assert_contains(&ask(dir.path(), &flags, &faults, "0", 1), &["UNSAFE", "--max-lost 0 is met"]);
+}
+
+#[test]
+fn a_fix_that_meets_the_limit_and_the_check_is_searched_once() {
+    let dir = test_dir();
+    let all = "Leader: 1 Replicas: 1,2,3 Isr: 1,2,3";
+    write_cluster(dir.path(), &[HEALTHY, ("payments", "min.insync.replicas=3", all)]);
+    let flags = format!("{LISTING} --max-outage 30s");
+    let text = ask(dir.path(), &flags, &["stop broker1 for 40s"], "3", 1);
+    assert_contains(&text, &["the same faults pass", "The check says SAFE after the first fix above."]);
+    assert!(!text.contains("still misses") && !text.contains("stalls reads"), "{text}");
+
+    write_cluster(dir.path(), &[HEALTHY, ("payments", "min.insync.replicas=2", all)]);
+    ask(dir.path(), &flags, &["stop broker1 for 40s"], "0", 0);
+}
+
+#[test]
+fn the_fix_of_a_check_follows_the_verdict_of_the_run_and_names_the_limits_that_it_misses() {
+    let dir = test_dir();
+    let all = "Leader: 1 Replicas: 1,2,3 Isr: 1,2,3";
+    write_cluster(dir.path(), &[HEALTHY, ("payments", "min.insync.replicas=3", all)]);
+    let text = ask(dir.path(), &format!("{LISTING} --max-lost 0"), &["stop broker1 for 10s"], "1", 1);
+    assert!(position(&text, "  Simulated  ") < position(&text, "  Fix "), "{text}");
+    assert!(!text.contains("still misses"), "{text}");
+
+    // The failover after the kill takes seconds with any min ISR.
+    let flags = format!("{LISTING} --min-availability 99.9% --no-observations");
+    let found = fixes(dir.path(), &flags, &["stop broker2 for 5s", "kill broker1 at 50s for 15s"], "1");
+    assert_eq!(found[0]["still_missed"], json!(["--min-availability 99.9%"]), "{found:?}");
+}
+
+#[test]
+fn an_internal_topic_that_a_listing_lacks_needs_only_the_property_of_the_brokers() {
+    let dir = test_dir();
+    write_cluster(dir.path(), &[("audit", "", "Leader: 4 Replicas: 4,2 Isr: 4,2")]);
+    let flags = format!("{LISTING} --set offsets.topic.replication.factor=1");
+    let edits = fixes(dir.path(), &flags, &["stop broker4"], "1")[0]["edits"].to_string();
+    assert!(edits.contains("offsets.topic.replication.factor=3") && !edits.contains("--describe"), "{edits}");
+}
+
+#[test]
+fn two_new_voters_in_one_site_are_told_apart() {
+    let dir = test_dir();
+    write(dir.path(), "two.yaml", TWO_BROKERS);
+    let found = fixes(dir.path(), "two.yaml", &["stop zk1"], "1");
+    let sentences = Vec::from_iter(found[0]["text"].as_str().unwrap().split(". ").filter(|it| it.starts_with("Add a")));
+    assert!(sentences.len() == 2 && sentences[0] != sentences[1], "{sentences:?}");
+}
+
+#[test]
+fn a_copy_that_outlasts_the_light_run_is_no_price() {
+    let dir = test_dir();
+    write(dir.path(), "two.yaml", TWO_BROKERS.replace("[[1, 2]]", "[[1, 2], [2, 1]]"));
+    let flags = "two.yaml --set min.insync.replicas=2 --set record.size=900kB --set start.copy_rate=3MB/s";
+    let text = ask(dir.path(), flags, &["stop broker1 for 20s"], "9", 1);
+    assert!(text.contains("Add a broker") && !text.contains("After this"), "{text}");
+}
+
+#[test]
+fn more_replicas_of_the_offsets_are_not_priced_as_an_outage_of_the_offsets() {
+    let dir = test_dir();
+    let scenario = TWO_BROKERS.replace("consumers: []", "consumers: [{host: z1}]");
+    write(dir.path(), "two.yaml", scenario.split_once("start: ").unwrap().0);
+    let text = ask(dir.path(), "two.yaml --set min.insync.replicas=2", &["stop broker1"], "9", 0);
+    assert!(text.contains("3 on topic __consumer_offsets") && !text.contains("After this"), "{text}");
+}
+
+#[test]
+fn a_new_broker_does_not_fail_the_count_of_brokers_that_an_import_expects() {
+    let dir = test_dir();
+    write_cluster(dir.path(), &[HEALTHY, ("orders", "", "Leader: 1 Replicas: 1,2,3 Isr: 1,2,3")]);
+    fs::remove_file(dir.path().join("conf/4.properties")).unwrap();
+    let listing = fs::read_to_string(dir.path().join("conf/topics.txt")).unwrap().replace("2,3,4", "2,3,1");
+    write(dir.path(), "conf/topics.txt", listing);
+    for id in 1..=3 {
+        let file = dir.path().join(format!("conf/{id}.properties"));
+        let own = fs::read_to_string(&file).unwrap().replace("broker,controller", "broker");
+        fs::write(file, own.replace("1@k1:9093,2@k2:9093,3@k3:9093", "9@c9:9093")).unwrap();
+    }
+
+    let flags = format!("{LISTING} --max-lost 0 --no-observations");
+    let found = fixes(dir.path(), &flags, &["stop broker1 for 10s", "kill broker2 for 10s"], "1");
+    assert_contains(&found[0]["needs"].to_string(), &["for a broker"]);
+    assert_eq!(found[0]["still_missed"], json!([]), "{found:?}");
+}

@@ -2,13 +2,14 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Broker, Controller, ZooKeeperServer};
+use faultline_scenario::expect::Gauge;
 use faultline_scenario::netem::Netem;
 use faultline_scenario::topology::{Link, SiteId};
 use faultline_types::id::{BrokerId, HostId, Sid};
 use faultline_types::kafka::config::Text;
 use faultline_types::time::Span;
 
-use super::change::Change;
+use super::change::{Change, ZOOKEEPER_CONNECT};
 use super::failure::{add_host, server_sites, site_of};
 use super::layout::{Layout, voters};
 
@@ -60,11 +61,22 @@ pub(super) fn apply(change: &Change, new: &mut Scenario) -> Result<(), String> {
                 broker.config.rack.clone_from(&neighbour.config.rack);
             }
             new.cluster.kafka.brokers.push(broker);
+            expect_one_more_broker(new, cluster.cluster.kafka.initial_brokers().count() as u64);
         }
         Change::Spread => spread(new),
         Change::Setting { .. } | Change::TopicSetting { .. } => {}
     }
     Ok(())
+}
+
+/// Counts a new broker in the expectations of a cluster that had `count`. An import expects all its brokers to run.
+fn expect_one_more_broker(cluster: &mut Scenario, count: u64) {
+    let bounds = cluster.expect.steady_state.iter_mut().chain(&mut cluster.expect.at_end);
+    for (_, bound) in bounds.filter(|(gauge, _)| *gauge == Gauge::Brokers) {
+        // If some brokers are expected to be down, the new one may be among them.
+        bound.min += u64::from(bound.min == count);
+        bound.max = bound.max.saturating_add(1);
+    }
 }
 
 /// Makes the broker on the host `to` a voter, in place of the combined node on `from`.
@@ -160,6 +172,15 @@ fn balance_voters(cluster: &Scenario, by_site: bool) -> Option<Vec<Change>> {
         counts[fewest] += 1;
     }
     Some(changes)
+}
+
+/// Returns the change after which every broker lists all ZooKeeper servers; `None` in KRaft mode.
+pub(super) fn connect_all(cluster: &Scenario) -> Option<Change> {
+    if cluster.is_kraft() {
+        return None;
+    }
+    let addresses = voters(cluster).into_iter().map(|(_, host)| format!("{}:2181", cluster.topology.host_name(host)));
+    Some(Change::setting(ZOOKEEPER_CONNECT, Vec::from_iter(addresses).join(",")))
 }
 
 /// Proposes a new broker for the site with the fewest.

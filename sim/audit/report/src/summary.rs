@@ -403,19 +403,13 @@ impl Cluster {
         fixes
     }
 
-    /// Describes the recommended changes. Servers that are added in the same site are told apart by their hosts.
+    /// Describes the recommended changes.
     pub(super) fn changes(&self) -> Vec<String> {
-        let changes = self.search.recommendation.iter().flat_map(|found| &found.changes);
-        let texts = Vec::from_iter(changes.clone().map(|change| change.text(&self.subject.scenario)));
-        let describe = |(change, text): (&Change, &String)| match change {
-            Change::AddVoter { host, .. } | Change::AddBroker { host, .. }
-                if texts.iter().filter(|other| *other == text).count() > 1 =>
-            {
-                format!("{text}, on a new host {host}")
-            }
-            _ => text.clone(),
-        };
-        changes.zip(&texts).map(describe).collect()
+        self.search
+            .recommendation
+            .iter()
+            .flat_map(|found| Change::texts(&found.changes, &self.subject.scenario))
+            .collect()
     }
 }
 

@@ -19,7 +19,7 @@ use crate::Failure;
 /// The environment variable that replaces the bounds on reruns for fixes by a number of reruns.
 const LIMIT: &str = "FAULTLINE_FIX_RERUNS";
 const BUGS: &str = "testing known bugs in reruns";
-const FIXES: &str = "testing fixes in reruns";
+pub(crate) const FIXES: &str = "testing fixes in reruns";
 
 /// Returns the budget for fixes: the user's, or else `default`.
 pub(crate) fn budget(default: Budget) -> Result<Budget, Failure> {
@@ -40,36 +40,64 @@ pub(crate) fn print_verdict(
     verbose: bool,
     out: &mut impl Write,
 ) -> Result<(), Failure> {
-    if verbose {
-        writeln!(out, "{}", summary.headline(result))?;
-        write!(out, "{}", details::finding_rows(result, &finished.judgement, 0))?;
-        write!(out, "{}", summary.mirror_rows(result))?;
-        print_causes((origin, plan, finished), result, budget, true, out)?;
-        return Ok(write!(out, "{}", details::coverage(result, &finished.judgement, true))?);
-    }
-    write!(out, "{}", summary.opening(result))?;
-    rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
-    write!(out, "{}", summary.why(result))?;
-    rerun(FIXES, out, || Fixes::find_in(origin, plan, finished, result, budget))?;
-    Ok(write!(out, "{}", summary.closing(result))?)
+    print_opening(summary, finished, result, verbose, out)?;
+    print_explanation(summary, (origin, plan, finished), result, budget, verbose, out).map(drop)
 }
 
-/// Prints the causes and the fixes.
+/// Prints the part of the verdict that needs no rerun.
+pub(crate) fn print_opening(
+    summary: &Summary<'_>,
+    finished: &Finished,
+    result: &RunResult,
+    verbose: bool,
+    out: &mut impl Write,
+) -> Result<(), Failure> {
+    if !verbose {
+        return Ok(write!(out, "{}", summary.opening(result))?);
+    }
+    writeln!(out, "{}", summary.headline(result))?;
+    write!(out, "{}", details::finding_rows(result, &finished.judgement, 0))?;
+    Ok(write!(out, "{}", summary.mirror_rows(result))?)
+}
+
+/// Prints the rest of the verdict, and returns its fixes.
+pub(crate) fn print_explanation(
+    summary: &Summary<'_>,
+    (origin, plan, finished): (&dyn Origin, &Plan, &Finished),
+    result: &mut RunResult,
+    budget: Budget,
+    verbose: bool,
+    out: &mut impl Write,
+) -> Result<Fixes, Failure> {
+    if verbose {
+        let fixes = print_causes((origin, plan, finished), result, budget, true, out)?;
+        write!(out, "{}", details::coverage(result, &finished.judgement, true))?;
+        return Ok(fixes);
+    }
+    rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
+    write!(out, "{}", summary.why(result))?;
+    let fixes = rerun(FIXES, out, || Fixes::find_in(origin, plan, finished, result, budget))?;
+    write!(out, "{}", summary.closing(result))?;
+    Ok(fixes)
+}
+
+/// Prints the causes and the fixes, and returns those.
 pub(crate) fn print_causes(
     (origin, plan, finished): (&dyn Origin, &Plan, &Finished),
     result: &mut RunResult,
     budget: Budget,
     verbose: bool,
     out: &mut impl Write,
-) -> Result<(), Failure> {
+) -> Result<Fixes, Failure> {
     rerun(BUGS, out, || bugs::attribute(plan, finished, result))?;
     write!(out, "{}", details::cause_rows(result, verbose))?;
-    rerun(FIXES, out, || Fixes::find_in(origin, plan, finished, result, budget))?;
-    Ok(write!(out, "{}", details::fix_rows(result, verbose))?)
+    let fixes = rerun(FIXES, out, || Fixes::find_in(origin, plan, finished, result, budget))?;
+    write!(out, "{}", details::fix_rows(result, verbose))?;
+    Ok(fixes)
 }
 
 /// Flushes what is known, and shows a spinner on a terminal until `work` is done.
-fn rerun<T>(message: &'static str, out: &mut impl Write, work: impl FnOnce() -> T) -> Result<T, Failure> {
+pub(crate) fn rerun<T>(message: &'static str, out: &mut impl Write, work: impl FnOnce() -> T) -> Result<T, Failure> {
     out.flush()?;
     let spinner = ProgressBar::new_spinner().with_message(message).with_finish(ProgressFinish::AndClear);
     spinner.enable_steady_tick(Duration::from_millis(200));

@@ -122,16 +122,23 @@ pub fn fixes(result: &RunResult, verbose: bool) -> Vec<String> {
         // A change that only shortens the outage is of interest in the details.
         Some(text) if verbose => [&[text.to_owned()], &result.fixes[..]].concat(),
         Some(text) => vec![text.to_owned()],
-        None => remedies(&result.fixes, shown_causes(result, verbose)),
+        None => remedies(&result.fixes, !result.bugs.is_empty(), shown_causes(result, verbose)),
     }
 }
 
-/// Returns the `tested` fixes, followed by the advice for `causes`. If none is for the effect of the first cause, the
-/// advice for that cause leads.
-pub(crate) fn remedies<'a>(tested: &[String], causes: impl IntoIterator<Item = &'a Cause>) -> Vec<String> {
+/// Returns the `tested` fixes, followed by the advice for `causes`. Only the upgrade for a first cause that is a known
+/// bug leads, if reruns have blamed it (`is_blamed`) and no tested fix is for its effect.
+pub(crate) fn remedies<'a>(
+    tested: &[String],
+    is_blamed: bool,
+    causes: impl IntoIterator<Item = &'a Cause>,
+) -> Vec<String> {
     let causes: Vec<&Cause> = causes.into_iter().collect();
     let mut lines = tested.to_vec();
-    if let Some(first) = causes.first() {
+    let is_upgrade = |cause: &Cause| {
+        cause.id == CauseId::KnownDefect && cause.fix.as_ref().is_some_and(|fix| fix.contains(violations::UPGRADE))
+    };
+    if let Some(first) = causes.first().filter(|first| is_blamed && is_upgrade(first)) {
         let mut fixes =
             causes.iter().filter(|cause| cause.explains == first.explains).filter_map(|cause| cause.fix.as_ref());
         if !fixes.any(|fix| tested.contains(fix)) {
@@ -270,6 +277,22 @@ pub fn expectations(results: &CheckResults) -> String {
         let _ = writeln!(out, "  {:<8} {}", word(met), met.what);
     }
     out
+}
+
+#[test]
+fn only_the_upgrade_for_a_blamed_bug_precedes_a_tested_fix() {
+    use faultline_analysis::impact::Symptom;
+    use faultline_types::time::Instant;
+
+    let tested = ["Set a=1. Rerun: write outage 60 s -> 9 s.".to_owned()];
+    let position_of_tested = |id, advice: &str, is_blamed| {
+        let cause = Cause::new(id, Symptom::Violation, Instant::ZERO, String::new()).with_fix(as_advice(advice));
+        remedies(&tested, is_blamed, [&cause]).iter().position(|line| *line == tested[0])
+    };
+    assert_eq!(position_of_tested(CauseId::NoQuorum, "Run three controllers.", true), Some(0));
+    assert_eq!(position_of_tested(CauseId::KnownDefect, "No release fixes a.", true), Some(0));
+    assert_eq!(position_of_tested(CauseId::KnownDefect, "Upgrade: a is fixed in 3.0.1.", false), Some(0));
+    assert_eq!(position_of_tested(CauseId::KnownDefect, "Upgrade: a is fixed in 3.0.1.", true), Some(1));
 }
 
 #[test]

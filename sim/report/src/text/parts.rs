@@ -185,7 +185,7 @@ fn remedy(scenario: &Scenario, causes: &[Cause], warnings: &[String], passed: bo
         return vec!["none is needed".to_owned()];
     }
 
-    let mut lines = details::remedies(&[], causes);
+    let mut lines = details::remedies(&[], false, causes);
     lines.extend(warnings.iter().map(|warning| as_advice(warning)));
     let search = if scenario.guests.is_empty() { "; `sim audit` searches for one" } else { "" };
     if lines.is_empty() { vec![format!("none is known for this cause{search}")] } else { lines }

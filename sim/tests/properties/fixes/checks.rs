@@ -17,16 +17,21 @@ pub(super) struct Side<'a> {
     pub(super) answer: &'a Answer,
 }
 
-/// The command passes, or else the fix says that it does not and improves a figure that failed.
+/// The whole command passes, or else the fix says that it does not and improves a figure that failed.
 pub(super) fn claim(fix: &Value, before: &Side<'_>, after: &Side<'_>) -> Result<(), String> {
+    let still_misses = word(&fix["text"]).contains("still misses");
+    ensure!(still_misses != list(&fix["still_missed"]).is_empty(), "still_missed is {}", fix["still_missed"]);
     if let Some(is_safe) = fix["is_safe"].as_bool() {
         let check = after.answer.line("maintenance");
         ensure!(is_safe == (check["verdict"] == "SAFE"), "is_safe is {is_safe}, but: {}", check["headline"]);
+        let (exit, passes) = (after.answer.exit, is_safe && !still_misses);
+        ensure!((exit == 0) == passes, "exit status {exit}: {}", check["headline"]);
         return Ok(());
     }
 
-    let still_misses = word(&fix["text"]).contains("still misses");
-    ensure!(still_misses != list(&fix["still_missed"]).is_empty(), "still_missed is {}", fix["still_missed"]);
+    let misses_check = list(&fix["still_missed"]).iter().any(|limit| word(limit).contains("before maintenance"));
+    let fails_check = after.answer.of_type("maintenance").any(|check| check["verdict"] != "SAFE");
+    ensure!(misses_check == fails_check, "still_missed is {}, unlike the check", fix["still_missed"]);
     let (exit, check) = (after.answer.exit, after.answer.line("maintenance")["headline"].as_str().unwrap_or_default());
     ensure!((exit == 1) == still_misses, "exit status {exit}: {} {check}", after.answer.headline());
     if !still_misses {

@@ -49,7 +49,7 @@ impl Cluster {
     fn fixes(&self, fault: &str) -> String {
         let (scenario, mut report) = self.report(fault);
         // That is enough for one check, and for no run of the everyday failures.
-        report.find_fixes(&scenario, &Gates::default(), &NoFiles, Budget { runs: 1, events: 0 });
+        report.find_fixes(&scenario, &Gates::default(), &NoFiles, None, Budget { runs: 1, events: 0 });
         report.fix_text(false)
     }
 

@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::Untested;
-use faultline_scenario::Scenario;
+use faultline_scenario::fault::Fault;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::yaml::phrase;
+use faultline_scenario::{Scenario, standby};
+use faultline_types::time::Span;
 
 use super::setting::{Change, Setting};
 use super::transition::{Transition, is_of_one_topic};
@@ -34,6 +36,7 @@ pub(super) fn changed(origin: &dyn Origin, plan: &Plan, change: &Change) -> Opti
         return Some(Err(Untested::OtherFaults));
     }
 
+    await_checkpoints(&mut scenario);
     let mut schedule = change.sequence.as_ref().map_or(&plan.schedule, |sequence| &sequence.schedule).clone();
     if let Some(action) = &change.action {
         phrase::add(&mut scenario, std::slice::from_ref(&action.phrase)).ok()?;
@@ -47,6 +50,25 @@ pub(super) fn changed(origin: &dyn Origin, plan: &Plan, change: &Change) -> Opti
         cluster::follow_sites(&mut schedule, &plan.scenario, &scenario);
     }
     Some(Ok(Plan { scenario: Arc::new(scenario), seeds: plan.seeds, schedule }))
+}
+
+/// Gives newly synced offsets the warm-up that `--fault fail-over` gives them. Without it, the failover would precede
+/// the first sync, and the rerun would not show the change at all.
+fn await_checkpoints(scenario: &mut Scenario) {
+    // That flag redirects the clients at the same moment. A scenario with a standby of its own keeps its phases.
+    let starts = |is_kind: fn(&Fault) -> bool| {
+        Vec::from_iter(scenario.faults.iter().filter(|planned| is_kind(&planned.fault)).map(|planned| planned.at))
+    };
+    let failovers = starts(|fault| matches!(fault, Fault::FailOver { .. }));
+    let redirects = starts(|fault| matches!(fault, Fault::Redirect { last, .. } if *last == Span::ZERO));
+    if !failovers.iter().any(|at| redirects.contains(at)) {
+        return;
+    }
+
+    let target = standby::find(scenario);
+    if let Some(mirror) = scenario.mirrors.iter().find(|mirror| Some(mirror.to) == target).cloned() {
+        standby::await_checkpoints(scenario, &mirror);
+    }
 }
 
 /// Returns the scenario with the new settings, replicas and servers, and the transition of each of its clusters. `None`

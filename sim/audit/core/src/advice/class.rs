@@ -239,13 +239,16 @@ pub(super) fn is_of_stalls(figure: Figure) -> bool {
 /// Returns the class that a tested change of the configuration proves: it passes, or meets one of the `missed` limits.
 pub(super) fn by_fix(found: &[Fix], missed: &[Figure]) -> Option<Classification> {
     let mut changes = found.iter().filter(|fix| fix.stage == Stage::Cause && fix.change.is_of_configuration());
-    if let Some(fix) = changes.clone().find(|fix| fix.unmet.is_empty()) {
+    if let Some(fix) = changes.clone().filter(|fix| fix.unmet.is_empty()).min_by_key(|fix| fix.shortfall) {
         let seeds = if fix.is_marginal || fix.other_seeds == 0 {
             "this seed".to_owned()
         } else {
             many(fix.other_seeds + 1, "seed")
         };
-        let evidence = format!("a tested change makes the same faults pass with {seeds}");
+        let evidence = match fix.shortfall {
+            None => format!("a tested change makes the same faults pass with {seeds}"),
+            Some(check) => format!("a tested change meets the run's limits with {seeds}, but misses {}", check.text()),
+        };
         return Some(Classification::new(Class::Weakness, evidence));
     }
 

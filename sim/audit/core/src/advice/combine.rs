@@ -3,6 +3,7 @@
 use super::candidates::{self, Candidate};
 use super::figure::Figure;
 use super::search::Search;
+use super::setting::HEARTBEAT;
 use super::trial::{Rerun, Trial, joined};
 
 /// Maximum number of changes in one fix.
@@ -12,7 +13,7 @@ const ALTERNATIVES: usize = 2;
 
 /// Settings whose use no run of a few minutes shows. Without the first, one late heartbeat ends a session. Without the
 /// second, a reset to the earliest offset reads the whole retention, which is as short as the run here.
-const SAFEGUARDS: [&str; 2] = ["heartbeat.interval.ms", "sync.group.offsets.enabled"];
+const SAFEGUARDS: [&str; 2] = [HEARTBEAT, "sync.group.offsets.enabled"];
 
 impl Search<'_> {
     /// Returns the best that can be made of `trials`, none of which suffices; `None` if nothing lowers the figure.
@@ -38,16 +39,20 @@ impl Search<'_> {
         }
 
         for setting in settings.iter().rev().filter(|it| !SAFEGUARDS.iter().any(|name| it.key.ends_with(name))) {
+            // Its heartbeats go with a session.
+            let heartbeat = setting.key.strip_suffix("session.timeout.ms").map(|owner| format!("{owner}{HEARTBEAT}"));
             let mut parts = trial.parts.clone();
             for part in &mut parts {
-                part.change.settings.retain(|other| other.key != setting.key);
+                part.change.settings.retain(|other| other.key != setting.key && Some(&other.key) != heartbeat.as_ref());
             }
             parts.retain(|part| !part.change.is_empty());
             if self.is_less_durable(&joined(&parts), &trial) {
                 continue;
             }
 
-            if let Some(smaller) = self.trial(parts).filter(|smaller| self.solves(figure, smaller)) {
+            // A setting that keeps the run clear of a known bug is not needless.
+            let is_as_clear = |smaller: &Trial| smaller.rerun.met_bugs.is_none() || trial.rerun.met_bugs.is_some();
+            if let Some(smaller) = self.trial(parts).filter(|it| self.solves(figure, it) && is_as_clear(it)) {
                 return self.trimmed(figure, smaller);
             }
         }
@@ -86,7 +91,7 @@ impl Search<'_> {
 
     /// Adds one change to a trial: for the figure if it is still too high, and otherwise for the next that is.
     fn extend(&mut self, figure: Figure, trial: &Trial) -> Option<Trial> {
-        let Rerun { plan, result } = &*trial.rerun;
+        let Rerun { plan, result, .. } = &*trial.rerun;
         let missed = self.goal.missed(result);
         let aim = if missed.contains(&figure) || !self.goal.is_red { figure } else { *missed.first()? };
 

@@ -17,7 +17,7 @@ use super::search::Search;
 use super::setting::Change;
 use super::transition::Transition;
 use super::trial::{Trial, joined};
-use super::{Fix, apply};
+use super::{Fix, apply, recheck};
 use crate::subject::Subject;
 
 /// Number of other timings with which a change that makes the command pass is run.
@@ -95,7 +95,7 @@ impl Search<'_> {
 
     /// Runs a fix with other timings, and returns whether the command fails with each.
     fn with_other_timings(&mut self, fix: &mut Fix) -> Result<Vec<(Variant, bool)>, Rejection> {
-        let claims_pass = self.goal.is_red && fix.unmet.is_empty();
+        let claims_pass = self.goal.is_red && fix.meets_limits();
         let mut outcomes = Vec::new();
         for step in 1..=SEEDS {
             if step > if claims_pass { TIMINGS } else { GAINS } && !fix.is_marginal {
@@ -169,8 +169,13 @@ impl Search<'_> {
         Ok(fails)
     }
 
-    /// Tests a fix in the everyday failures of each cluster.
+    /// Tests a fix in the everyday failures of each cluster, and in the command's check before maintenance.
     pub(super) fn with_side_effects(&mut self, mut fix: Fix) -> Fix {
+        // The fix for a warning does not claim that the command passes.
+        if self.goal.is_red {
+            fix.shortfall = recheck::after(self.origin, &fix.change);
+        }
+
         // A change of procedure leaves the cluster as it is.
         if !fix.change.is_of_configuration() {
             return fix;

@@ -11,8 +11,8 @@ use faultline_analysis::timeline::{about, many};
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::Budget;
-use faultline_report::result::RunResult;
-use faultline_report::result::answer::MAX_PASSING_OUTAGE;
+use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE};
+use faultline_report::result::{RunResult, SLOW_CATCH_UP};
 use faultline_scenario::fault::Fault;
 use faultline_scenario::not_simulated::first_few;
 use faultline_types::id::BrokerId;
@@ -128,8 +128,8 @@ impl Everyday {
         Self { subject, outages, failures: OnceCell::new(), runs: Default::default() }
     }
 
-    /// Compares the cluster `after` a change with this one. That takes up to six light runs of the `budget`, and three
-    /// for each further change. Without a budget, the analysis decides alone, and the texts say so.
+    /// Compares the cluster `after` a change with this one. That takes three light runs of the `budget`, and once
+    /// up to three of this cluster. Without a budget, the analysis decides alone, and the texts say so.
     pub fn compare(&self, after: Subject, budget: &mut Budget) -> SideEffects {
         let after = Self::of(after);
         let [stopped, killed] = [0, 1].map(|index| new_outages(&self.outages[index], &after.outages[index]));
@@ -157,30 +157,19 @@ impl Everyday {
     /// Returns whether a failure's run is worse `after` a change, with the sentence for that.
     fn simulated(&self, after: &Self, failure: Routine, budget: &mut Budget) -> (bool, String) {
         let name = failure.name();
-        let runs = self.run(failure, budget).and_then(|old| Some((old, after.run(failure, budget)?)));
-        let Some((old, new)) = runs else {
-            return (false, format!("After this, {name} takes out no further partition. Its stall was not simulated."));
-        };
+        let untested =
+            || (false, format!("After this, {name} takes out no further partition. Its stall was not simulated."));
+        let Some(new) = after.run(failure, budget).map(Harms::of) else { return untested() };
 
-        let (lost, failed) = (new.metrics.lost_records, new.metrics.failed_sends);
-        let reads = |trial: &Trial| trial.metrics.more.read_outage_ns.unwrap_or_default();
-        let is_longer = |old: Span, new: Span| new >= old + NOISE.max(old / 2);
-        let harm = if lost > 0 && old.metrics.lost_records == 0 {
-            "can lose acknowledged records".to_owned()
-        } else if new.is_blocked && !old.is_blocked {
-            "stops writes until the broker is back".to_owned()
-        } else if is_longer(old.covered_outage, new.covered_outage) {
-            format!("stalls writes for {} instead of {}", about(new.covered_outage), about(old.covered_outage))
-        } else if failed > 0 && old.metrics.failed_sends == 0 {
-            "makes sends fail".to_owned()
-        } else if is_longer(reads(old), reads(new)) {
-            format!("stalls reads for {} instead of {}", about(reads(new)), about(reads(old)))
-        } else if old.metrics.recovered && !new.metrics.recovered {
-            "leaves clients without recovery".to_owned()
-        } else {
-            return (false, format!("After this, {name} is no worse."));
-        };
-        (true, format!("After this, {name} {harm}."))
+        // A failure without any harm is no worse than any other, so it needs no run from before the change.
+        let mut harm = new.beyond(&Harms::default());
+        if harm.is_some() {
+            let Some(old) = self.run(failure, budget).map(Harms::of) else { return untested() };
+            let index = usize::from(failure == Routine::Kill);
+            let had_outage = !new_outages(&after.outages[index], &self.outages[index]).is_empty();
+            harm = new.beyond(&Harms { had_outage, ..old });
+        }
+        (harm.is_some(), format!("After this, {name} {}.", harm.as_deref().unwrap_or("is no worse")))
     }
 
     /// Returns the run of a failure; `None` if the audit cannot sample the cluster, or the budget is used up.
@@ -238,6 +227,69 @@ impl Everyday {
             format!("{noun} {}{cluster} cannot {verb}", first_few(&ids))
         };
         format!("After this, {subject} without {effect}.")
+    }
+}
+
+/// The figures of one everyday failure that a change must not make worse.
+#[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent results of a run")]
+struct Harms {
+    loses_records: bool,
+    is_blocked: bool,
+    fails_sends: bool,
+    never_recovers: bool,
+    write_stall: Span,
+    read_stall: Span,
+    /// Whether the analysis finds an outage that the change removes.
+    had_outage: bool,
+}
+
+impl Harms {
+    fn of(trial: &Trial) -> Self {
+        // The run may be too short for a copy, which holds up no client.
+        let is_copying = trial.findings.iter().any(|finding| finding.kind == SLOW_CATCH_UP);
+        Self {
+            loses_records: trial.metrics.lost_records > 0,
+            is_blocked: trial.is_blocked,
+            fails_sends: trial.metrics.failed_sends > 0,
+            never_recovers: !trial.metrics.recovered && !is_copying,
+            write_stall: trial.covered_outage,
+            read_stall: trial.metrics.more.read_outage_ns.unwrap_or_default(),
+            had_outage: false,
+        }
+    }
+
+    /// Describes the gravest harm that the `old` cluster did not have.
+    fn beyond(&self, old: &Self) -> Option<String> {
+        // Readers wait for nothing while writes are blocked, and the run of a cluster with an outage hits the broker
+        // that causes it, which may lead nothing else. Such a run does not show the stall of an ordinary failover.
+        let shows_stalls = !old.is_blocked && !old.had_outage && old.write_stall <= MAX_PASSING_OUTAGE;
+        let stall = |noun: &str, old: Span, new: Span, tolerated: Span| {
+            if new < old + NOISE.max(old / 2) {
+                None
+            } else if shows_stalls {
+                Some(format!("stalls {noun} for {} instead of {}", about(new), about(old)))
+            } else {
+                (new > tolerated).then(|| format!("stalls {noun} for {}", about(new)))
+            }
+        };
+
+        let harm = if self.loses_records && !old.loses_records {
+            "can lose acknowledged records"
+        } else if self.is_blocked && !old.is_blocked {
+            "stops writes until the broker is back"
+        } else if let Some(text) = stall("writes", old.write_stall, self.write_stall, MAX_PASSING_OUTAGE) {
+            return Some(text);
+        } else if self.fails_sends && !old.fails_sends {
+            "makes sends fail"
+        } else if let Some(text) = stall("reads", old.read_stall, self.read_stall, MAX_PASSING_READ_OUTAGE) {
+            return Some(text);
+        } else if self.never_recovers && !old.never_recovers {
+            "leaves clients without recovery"
+        } else {
+            return None;
+        };
+        Some(harm.to_owned())
     }
 }
 
@@ -318,4 +370,15 @@ pub(super) fn lost_durability(before: &Subject, after: &Subject) -> Vec<String> 
         sentences.push(format!("It gives up durability: {event} can then lose acknowledged records of {names}."));
     }
     sentences
+}
+
+#[test]
+fn a_stall_is_not_compared_with_a_run_that_could_not_show_it() {
+    let stalls = |seconds| Harms { read_stall: Span::from_secs(seconds), ..Harms::default() };
+    assert_eq!(stalls(17).beyond(&stalls(10)).unwrap(), "stalls reads for 17 s instead of 10 s");
+
+    for old in [Harms { is_blocked: true, ..stalls(0) }, Harms { had_outage: true, ..stalls(0) }] {
+        assert_eq!(stalls(7).beyond(&old), None);
+        assert!(!stalls(100).beyond(&old).unwrap().contains("instead of"));
+    }
 }

@@ -96,10 +96,18 @@ impl Search<'_> {
             return Ok((Classification::new(Class::Weakness, evidence), None));
         }
 
-        let classification = match by_fix {
+        let mut classification = match by_fix {
             Some(classification) if !matches!(singles, Singles::OnePasses) => classification,
             _ => class::by_reason(&reason, singles),
         };
+
+        // The reasons speak of the run alone.
+        let passing = self.found.iter().filter(|fix| fix.unmet.is_empty());
+        if let Some(check) = passing.map(|fix| fix.shortfall).min().flatten()
+            && matches!(singles, Singles::OnePasses)
+        {
+            classification.evidence += &format!(". The command then still misses {}", check.text());
+        }
 
         // An operator's change of procedure is a change too.
         let no_change = classification.no_change.filter(|_| self.found.iter().all(|fix| !fix.unmet.is_empty()));

@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use faultline_analysis::impact::CauseId;
 use faultline_report::plan::Plan;
+use faultline_report::result::effects::violations;
 use faultline_report::text::command::quoted;
 use faultline_scenario::Scenario;
+use faultline_types::defect::Defect;
 use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
 
@@ -15,6 +17,8 @@ use super::candidates::Stage;
 use super::confirm::TIMINGS;
 use super::everyday::SideEffects;
 use super::figure::{Figure, Shift};
+use super::goal::INVARIANT;
+use super::recheck::Shortfall;
 use super::setting::{Change, Setting, instruction};
 
 /// A change that helped in a rerun.
@@ -38,8 +42,12 @@ pub(super) struct Fix {
     /// All figures, in the order of [`Figure::ALL`].
     pub(super) figures: Vec<Shift>,
     pub(super) side_effects: SideEffects,
-    /// The limits with which the command fails after the change.
+    /// The limits with which the run fails after the change.
     pub(super) unmet: Vec<String>,
+    /// The known bugs that violate an invariant after the change. Its figures and other timings are without them.
+    pub(super) met_bugs: Vec<Defect>,
+    /// The verdict with which the command's check before maintenance fails after the change.
+    pub(super) shortfall: Option<Shortfall>,
     /// Whether it makes the command pass with this seed, but not with every other timing.
     pub(super) is_marginal: bool,
     /// Whether the command still fails under the faults that some other seed generates.
@@ -47,6 +55,11 @@ pub(super) struct Fix {
 }
 
 impl Fix {
+    /// Returns whether the command passes with it, at least once the bugs that it meets are fixed.
+    pub(super) fn meets_limits(&self) -> bool {
+        self.unmet.is_empty() || !self.met_bugs.is_empty() && self.unmet == [INVARIANT]
+    }
+
     /// Returns whether the failed command passed with every timing, as far as the budget allowed any.
     pub(super) fn always_passes(&self) -> bool {
         self.unmet.is_empty() && !self.is_marginal && self.other_seeds > 0
@@ -69,6 +82,11 @@ impl Fix {
     /// Returns whether it solves the problem dependably and without harm, so that the search may end.
     pub(super) fn is_sound(&self) -> bool {
         self.unmet.is_empty() && !self.is_marginal && !self.is_harmful()
+    }
+
+    /// Names all that fails the whole command after the change: the run's limits, and the check before maintenance.
+    fn still_missed(&self) -> Vec<String> {
+        self.unmet.iter().cloned().chain(self.shortfall.map(|verdict| verdict.text().to_owned())).collect()
     }
 
     /// Counts the parts of its price.
@@ -119,10 +137,21 @@ impl Fix {
     fn paragraph(&self, rerun: &str, gains: &[Shift]) -> String {
         let gains: Vec<String> = gains.iter().map(Shift::text).collect();
         let mut text = format!("{} {rerun}: {}.", instruction(&self.change, &self.scenario), gains.join(", "));
-        if !self.unmet.is_empty() {
-            text += &format!(" It still misses {}.", self.unmet.join(" and "));
+        let missed = self.still_missed();
+        if !missed.is_empty() {
+            text += &format!(" It still misses {}.", missed.join(" and "));
         } else if self.is_marginal || self.fails_other_faults {
             text += " That passes with this seed, but not with every other.";
+        }
+
+        if !self.met_bugs.is_empty() {
+            let names = Vec::from_iter(self.met_bugs.iter().map(|bug| format!("{bug} ({})", bug.ticket())));
+            let upgrades = Vec::from_iter(self.met_bugs.iter().copied().map(violations::fix));
+            text += &format!(
+                " The command then fails through known bug {}, which is off in this rerun. {}",
+                names.join(" and "),
+                upgrades.join(" ")
+            );
         }
 
         if let Some(price) = self.price() {
@@ -139,7 +168,8 @@ impl Fix {
         let postponed = self.change.sequence.iter().flat_map(|sequence| &sequence.postponed);
         let mut line = json!({
             "type": "fix",
-            "still_missed": self.unmet,
+            "still_missed": self.still_missed(),
+            "known_bugs": Vec::from_iter(self.met_bugs.iter().map(|bug| bug.word())),
             "postponed": Vec::from_iter(postponed.map(|(id, at)| json!({"fault": id, "at_ns": at}))),
             "set": self.arguments().unwrap_or_default(),
             "other_seeds": self.other_seeds,

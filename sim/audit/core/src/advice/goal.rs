@@ -11,6 +11,9 @@ use faultline_types::time::Span;
 
 use super::figure::{ALL_PPM, Figure, Shift};
 
+/// The entry for a violation among the limits that a rerun misses.
+pub(super) const INVARIANT: &str = "an invariant";
+
 /// The limits that a rerun must meet.
 pub(super) struct Goal {
     pub(super) gates: Gates,
@@ -149,7 +152,7 @@ impl Goal {
         let missed = StatedLimit::all(result).into_iter().filter(|limit| limit.met == Some(false));
         let mut gates = Vec::from_iter(missed.map(|limit| limit.gate));
         if Figure::Violations.of(result) > 0 {
-            gates.push("an invariant".to_owned());
+            gates.push(INVARIANT.to_owned());
         }
         if gates.is_empty() { vec!["an expectation of the scenario".to_owned()] } else { gates }
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use faultline_analysis::timeline::many;
 use faultline_report::rerun::budget::Budget;
+use faultline_report::result::RunResult;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::Census;
 use faultline_scenario::fault::Fault;
@@ -12,6 +13,7 @@ use serde_json::{Value, json};
 use super::candidates::supervisor;
 use super::everyday::Everyday;
 use super::fix::sentence;
+use super::goal::Goal;
 use super::replicas::{self, Repaired};
 use super::setting::{self, Setting, merged};
 use super::target::Target;
@@ -40,6 +42,9 @@ pub trait Verdict: Sized {
     fn doubt(&self) -> Option<&str>;
 }
 
+/// Repeats the command's run on a changed scenario. Returns the limits that it misses, or `None` if it cannot be run.
+pub type Rerun<'a> = &'a dyn Fn(&Scenario) -> Option<Vec<String>>;
+
 /// A search for fixes.
 pub struct Search<'a, V> {
     /// The scenario that was checked, with its schedule.
@@ -49,6 +54,8 @@ pub struct Search<'a, V> {
     /// Repeats the check on another cluster or schedule, with or without its simulation. Returns `None` if a step
     /// cannot succeed there.
     pub repeat: &'a dyn Fn(&Scenario, Census, Depth) -> Option<V>,
+    /// The run, if the command has one next to the check.
+    pub rerun: Option<Rerun<'a>>,
     /// The runs that are left. A repeated check counts with those that it has made.
     pub budget: Budget,
 }
@@ -73,6 +80,8 @@ pub struct Fix {
     pub price: Option<String>,
     /// Whether the same check says SAFE after it.
     pub is_safe: bool,
+    /// The limits that the command's run misses after it.
+    still_missed: Vec<String>,
     /// Whether it makes an everyday failure worse.
     is_harmful: bool,
 }
@@ -81,9 +90,12 @@ impl Fix {
     /// Returns its entry in the check's `fixes`.
     pub fn json(&self) -> Value {
         let mut fields = self.instructions.json();
-        for (name, value) in
-            [("text", json!(self.text)), ("price", json!(self.price)), ("is_safe", json!(self.is_safe))]
-        {
+        for (name, value) in [
+            ("text", json!(self.text)),
+            ("price", json!(self.price)),
+            ("is_safe", json!(self.is_safe)),
+            ("still_missed", json!(self.still_missed)),
+        ] {
             fields.insert(name.to_owned(), value);
         }
         fields.into()
@@ -97,6 +109,11 @@ pub fn needs_change(verdict: &impl Verdict) -> bool {
         return effects.iter().any(Effect::needs_change);
     }
     verdict.is_unsafe() && verdict.timing().is_none_or(|timing| timing.longer_gap.is_none())
+}
+
+/// Names the limits with which a run fails its command. It must have been checked against the gates.
+pub fn missed_limits(scenario: &Scenario, result: &RunResult) -> Vec<String> {
+    Goal::new(scenario, *result.gates(), result.status()).unmet(result)
 }
 
 impl<V: Verdict> Search<'_, V> {
@@ -123,7 +140,8 @@ impl<V: Verdict> Search<'_, V> {
             found.extend(self.test(&today, repaired, Vec::new(), &mut everyday));
         }
 
-        found.sort_by_key(|fix| (fix.is_harmful, !fix.is_safe, fix.instructions.moved_replicas));
+        found
+            .sort_by_key(|fix| (fix.is_harmful, !fix.is_safe, fix.still_missed.len(), fix.instructions.moved_replicas));
         found
     }
 
@@ -142,6 +160,19 @@ impl<V: Verdict> Search<'_, V> {
         Some(verdict)
     }
 
+    /// Repeats the command's run on each scenario. Returns the limits that any misses, and the sentence to append.
+    fn rerun(&self, scenarios: &[Scenario]) -> (Vec<String>, String) {
+        let Some(rerun) = self.rerun else { return Default::default() };
+        let Some(all) = scenarios.iter().map(rerun).collect::<Option<Vec<_>>>() else {
+            return (Vec::new(), " The run was not repeated with it, and may still fail the command.".to_owned());
+        };
+
+        let missed = Vec::from_iter(BTreeSet::from_iter(all.into_iter().flatten()));
+        let text =
+            if missed.is_empty() { String::new() } else { format!(" It still misses {}.", missed.join(" and ")) };
+        (missed, text)
+    }
+
     /// Tests each of several planned stops by itself. A crash is nothing that an operator could postpone.
     fn one_at_a_time(&mut self, check: &Check) -> Option<Fix> {
         let faults = &self.scenario.faults;
@@ -153,9 +184,10 @@ impl<V: Verdict> Search<'_, V> {
         }
 
         let mut doubt = None;
-        for planned in faults {
-            let alone = Scenario { faults: vec![planned.clone()], ..self.scenario.clone() };
-            let verdict = self.repeat(&alone, &check.subject.census).filter(|verdict| !verdict.is_unsafe())?;
+        let stops =
+            Vec::from_iter(faults.iter().map(|it| Scenario { faults: vec![it.clone()], ..self.scenario.clone() }));
+        for alone in &stops {
+            let verdict = self.repeat(alone, &check.subject.census).filter(|verdict| !verdict.is_unsafe())?;
             doubt = doubt.or(verdict.doubt().map(str::to_owned));
         }
 
@@ -164,8 +196,10 @@ impl<V: Verdict> Search<'_, V> {
             Some(doubt) => format!("None of these stops is UNSAFE by itself, but the answer is open: {doubt}"),
         };
         let step = "your procedure: before each stop, wait for full ISRs, and check that stop alone".to_owned();
+        let (still_missed, of_run) = self.rerun(&stops);
         Some(Fix {
-            text: format!("Stop one server at a time. {outcome}"),
+            text: format!("Stop one server at a time. {outcome}{of_run}"),
+            still_missed,
             instructions: Instructions { edits: vec![Edit::note(step)], ..Instructions::default() },
             price: Some("The maintenance takes longer.".to_owned()),
             is_safe: doubt.is_none(),
@@ -205,11 +239,14 @@ impl<V: Verdict> Search<'_, V> {
         let side_effects = before.compare(cluster(&after), &mut self.budget);
         let mut price = side_effects.price();
         price.extend(change.risks(self.scenario).iter().map(|risk| sentence(risk)));
+        price.extend(replicas::price(self.scenario, &change.layout));
         if steps.moved_replicas > 0 {
             price.push(format!("The reassignment copies {} first.", many(steps.moved_replicas, "replica")));
         }
+        let (still_missed, of_run) = self.rerun(std::slice::from_ref(&after.scenario));
         Some(Fix {
-            text: format!("{} {outcome}", setting::instruction(&change, self.scenario)),
+            text: format!("{} {outcome}{of_run}", setting::instruction(&change, self.scenario)),
+            still_missed,
             instructions: steps,
             price: if price.is_empty() { None } else { Some(price.join(" ")) },
             is_safe: !verdict.is_unsafe() && verdict.doubt().is_none() && confirmation.is_none(),

@@ -5,7 +5,8 @@
 //! are the [audit](crate)'s own repairs.
 //! `transition` makes a change on the cluster that exists, and `instructions` writes the edits and commands for it.
 //! `search` gives each a `trial`, and `combine` joins those that fall short. `confirm` runs a change that helps with
-//! other seeds and in the `everyday` failures, and `ranking` orders the fixes.
+//! other seeds and in the `everyday` failures, `recheck` repeats a check before maintenance, and `ranking` orders the
+//! fixes.
 //! `class` says whose fault a failed command is, from the results of the search, the servers that `tolerance` counts,
 //! and the reruns of `experiments`.
 //! `remainder` does all that for a limit that is missed next to a violation by a known bug.
@@ -24,8 +25,9 @@ mod fix;
 mod goal;
 pub mod instructions;
 pub mod maintenance;
-pub mod real_clients;
 mod ranking;
+pub mod real_clients;
+pub mod recheck;
 mod remainder;
 mod replicas;
 mod search;
@@ -36,8 +38,8 @@ mod target;
 pub mod tested;
 mod throughput;
 mod tolerance;
-mod trial;
 mod transition;
+mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -16,7 +16,7 @@ pub(super) fn sort(fixes: &mut Vec<Fix>, missed: &[Figure], is_red: bool) {
         let warning = if is_red { 0 } else { figure };
         let short_of = if fix.unmet.is_empty() { None } else { Some(figure) };
         // A fix that stops writes is last even if it alone passes: it would turn every restart into an outage.
-        (warning, fix.side_effects.stops_writes, fix.is_harmful(), short_of, fix.is_marginal)
+        (warning, fix.side_effects.stops_writes, fix.is_harmful(), short_of, fix.is_marginal, fix.shortfall)
     };
     let key = |fix: &Fix| {
         let is_beaten = fixes.iter().any(|other| standing(other) <= standing(fix) && dominates(other, fix));

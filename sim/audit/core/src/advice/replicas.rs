@@ -5,13 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_analysis::timeline::many;
 use faultline_report::result::answer::MAX_PASSING_OUTAGE;
+use faultline_scenario::Scenario;
 use faultline_scenario::census::CensusTopic;
 use faultline_scenario::fault::ProcessSelector;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::dynamic_config::MIN_ISR;
 
-use crate::change::{ASSIGNMENT, Change, FACTOR};
+use crate::change::{ASSIGNMENT, Change, FACTOR, ZOOKEEPER_CONNECT};
 use crate::maintenance::Effect;
 use crate::placement::Placer;
 use crate::repair::{SAFE_MIN_ISR, USUAL_FACTOR, set_factor};
@@ -68,6 +70,10 @@ fn repair(today: &Subject, effects: &[Effect], method: Method, new_brokers: usiz
     if effects.iter().any(|effect| effect.quorum.stopping == 1 && effect.quorum.is_too_small()) {
         repaired.apply(servers::secure_quorum(&today.scenario, false))?;
     }
+    // New servers help only the brokers that list them.
+    if !repaired.changes.is_empty() || effects.iter().any(|effect| !effect.stranded.is_empty()) {
+        repaired.apply(servers::connect_all(&repaired.subject.scenario))?;
+    }
     for _ in 0..new_brokers {
         repaired.apply([servers::new_broker(&repaired.subject.scenario)?])?;
     }
@@ -97,6 +103,24 @@ fn repair(today: &Subject, effects: &[Effect], method: Method, new_brokers: usiz
         return None;
     }
     Some(Repaired { subject: repaired.subject.with(&[], &GOAL).ok()?, ..repaired })
+}
+
+/// Returns the sentences on the machines and the restarts that the changes of a repair take.
+pub(super) fn price(before: &Scenario, changes: &[Change]) -> Vec<String> {
+    let voters = changes.iter().filter(|change| matches!(change, Change::AddVoter { .. })).count();
+    let machines = voters + changes.iter().filter(|change| matches!(change, Change::AddBroker { .. })).count();
+
+    let mut price = Vec::new();
+    if machines > 0 {
+        price.push(format!("It adds {}.", many(machines as u64, "machine")));
+    }
+    if voters > 0 && !before.is_kraft() {
+        price.push("ZooKeeper may be unavailable while its present servers restart with the new list.".to_owned());
+    }
+    if changes.iter().any(|change| matches!(change, Change::Setting { key: ZOOKEEPER_CONNECT, .. })) {
+        price.push(format!("The new {ZOOKEEPER_CONNECT} takes a rolling restart of the brokers."));
+    }
+    price
 }
 
 impl Repaired {

@@ -15,7 +15,8 @@ use super::confirm::{Baselines, Rejection};
 use super::experiments::Classified;
 use super::figure::Figure;
 use super::goal::Goal;
-use super::setting::Change;
+use super::recheck::Shortfall;
+use super::setting::{Change, HEARTBEAT};
 use super::trial::{Rerun, Trial};
 use super::{Fix, Fixes, Origin, action, ranking, sequence};
 
@@ -102,7 +103,15 @@ pub(super) fn search(
     }
 
     if needs_class {
-        let Classified { classification, no_setting, reruns } = search.classify(&missed, budget);
+        let Classified { mut classification, no_setting, reruns } = search.classify(&missed, budget);
+        // The class must not promise a pass that only a rerun without a bug had.
+        let mut of_configuration = search.found.iter().filter(|fix| fix.change.is_of_configuration());
+        if let Some(first) = of_configuration.clone().next()
+            && of_configuration.all(|fix| !fix.met_bugs.is_empty())
+        {
+            let names = Vec::from_iter(first.met_bugs.iter().map(|bug| bug.word())).join(" and ");
+            classification.evidence += &format!(", with {names} fixed");
+        }
         (fixes.class, fixes.no_setting, fixes.class_reruns) = (Some(classification), no_setting, reruns);
     }
     Fixes { found: search.found, ..fixes }
@@ -230,6 +239,8 @@ impl Search<'_> {
         let mut sound = self.found.iter().filter(|fix| fix.is_sound() && fix.gains[0].figure == figure);
         sound.any(|fix| match (stage, figure) {
             (Stage::Path | Stage::TradeOff, _) => fix.change.is_of_configuration(),
+            // Another cause's change may satisfy the check before maintenance too.
+            _ if fix.shortfall == Some(Shortfall::Unsafe) => false,
             // Each cause of a loss has a price of its own, and the choice is the user's.
             (_, Figure::LostRecords) => fix.causes.contains(&candidate.cause),
             _ => !self.goal.is_red || fix.drawbacks() <= risks,
@@ -239,7 +250,9 @@ impl Search<'_> {
     /// Reruns a candidate, and its milder value if it helps. The milder comes first.
     fn values(&mut self, figure: Figure, candidate: Candidate, milder: Option<Change>) -> Vec<Trial> {
         let cause = candidate.cause;
-        let key = if let [setting] = &candidate.change.settings[..] { Some(setting.key.clone()) } else { None };
+        // A session and its heartbeats count as one setting.
+        let own = Vec::from_iter(candidate.change.settings.iter().filter(|it| !it.key.ends_with(HEARTBEAT)));
+        let key = if let [setting] = own[..] { Some(setting.key.clone()) } else { None };
         let trial = match self.try_trial(vec![candidate]) {
             Ok(Some(trial)) => trial,
             Ok(None) => return Vec::new(),
@@ -288,7 +301,10 @@ impl Search<'_> {
             match self.confirm(fix) {
                 Ok(fix) if stage != Stage::Cause && !fix.is_confirmed() => self.gap = Some(Untested::Budget),
                 Ok(fix) => {
-                    let fix = self.with_side_effects(fix);
+                    let mut fix = self.with_side_effects(fix);
+                    if let Some(met) = &trial.rerun.met_bugs {
+                        fix.changed = met.plan.clone();
+                    }
                     self.found.push(fix);
                     return true;
                 }

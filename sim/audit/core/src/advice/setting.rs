@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_report::text::command::quoted;
-use faultline_scenario::Scenario;
 use faultline_scenario::node_options::readers;
+use faultline_scenario::{Scenario, standby};
 use faultline_types::id::Topic;
 use faultline_types::kafka::bootstrap::BOOTSTRAP_BROKERS;
 
@@ -14,6 +14,9 @@ use super::sequence::Sequence;
 use super::sizes;
 use super::target::Client;
 use super::transition::created_with;
+
+/// The end of the key of each heartbeat interval.
+pub(super) const HEARTBEAT: &str = "heartbeat.interval.ms";
 
 /// One `--set` argument.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,7 +77,7 @@ impl Change {
 
     /// Returns one text for each edit, which identifies it.
     pub(super) fn edits(&self, scenario: &Scenario) -> BTreeSet<String> {
-        let layout = self.layout.iter().map(|change| change.text(scenario));
+        let layout = crate::change::Change::texts(&self.layout, scenario);
         let sequence = self.sequence.iter().map(|sequence| sequence.text.clone());
         let throttle = self.throttle.map(sizes::throttle_instruction);
         let action = self.action.iter().map(|action| action.phrase.clone());
@@ -189,7 +192,29 @@ impl Settings<'_> {
         if highest > value { Some(self.setting(property, &value.to_string())) } else { None }
     }
 
+    /// Keeps three heartbeats within each session that a change sets, so that one late heartbeat does not end it.
+    pub(super) fn with_heartbeats(&self, mut change: Change) -> Change {
+        let pairs = [
+            (Property::Server("broker.session.timeout.ms"), Property::Server("broker.heartbeat.interval.ms")),
+            (Property::Consumer("session.timeout.ms"), Property::Consumer(HEARTBEAT)),
+        ];
+        for (session, heartbeat) in pairs {
+            let key = self.setting(session, "").key;
+            let ms = change.settings.iter().find(|it| it.key == key).and_then(|it| it.value.parse::<u64>().ok());
+            change = change.and(merged(ms.and_then(|ms| self.lower(heartbeat, ms / 3))));
+        }
+        change
+    }
+
     pub(super) fn setting(&self, property: Property, value: &str) -> Setting {
+        // A failover moves the applications with their settings, so only their list of brokers belongs to one cluster.
+        if matches!(property, Property::Producer(name) | Property::Consumer(name) if name != BOOTSTRAP_BROKERS)
+            && standby::find(&self.scenario).is_some()
+        {
+            let phrase = self.phrase(property, value);
+            return Setting { key: self.key(property), value: value.to_owned(), phrase, risk: None };
+        }
+
         let phrase = match self.scenario.cluster_name.as_str() {
             "" => self.phrase(property, value),
             cluster => format!("{} of {cluster}", self.phrase(property, value)),
@@ -262,7 +287,7 @@ pub(super) fn instruction(change: &Change, scenario: &Scenario) -> String {
     let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
     sentences.extend(change.action.iter().map(|action| action.text.clone()));
     sentences.extend(change.throttle.map(sizes::throttle_instruction));
-    sentences.extend(change.layout.iter().map(|change| change.text(scenario) + "."));
+    sentences.extend(crate::change::Change::texts(&change.layout, scenario).into_iter().map(|text| text + "."));
     if !change.settings.is_empty() {
         let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();
         sentences.push(format!("Set {}.", phrases.join(" and ")));

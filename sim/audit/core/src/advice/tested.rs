@@ -20,6 +20,13 @@ impl Fixes {
         self.found.iter().map(Tested)
     }
 
+    /// Returns whether the first fix of a `result` makes its failed command pass, with its check before maintenance.
+    pub fn passes_command(&self, result: &RunResult) -> bool {
+        // The upgrade for a known bug may precede the changes.
+        let first = self.found.first().filter(|fix| result.fixes.first() == Some(&fix.text()));
+        first.is_some_and(|fix| fix.is_sound() && fix.shortfall.is_none())
+    }
+
     /// Returns the statement that the search found nothing; `None` if it found a fix, or reran nothing.
     pub fn without_result(&self) -> Option<String> {
         let has_searched = self.reruns + self.class_reruns > 0;

@@ -60,6 +60,9 @@ impl<'a> Transition<'a> {
         let unsimulated = add_similar_topics(&mut repairs, &before);
 
         let mut after = Subject { scenario: configured.clone(), ..before.clone() };
+        for (target, setting) in &settings {
+            follow_property(&mut after.census, *target, &setting.value);
+        }
         let goal = cluster::goal(&original);
         for repair in &repairs {
             after.apply(repair, &goal)?;
@@ -78,6 +81,15 @@ pub(super) fn is_of_one_topic(setting: &Setting, scenario: &Scenario) -> bool {
 pub(super) fn created_with(property: &str) -> Option<&'static str> {
     let topics = [(Role::Offsets, OFFSETS), (Role::Transactions, TRANSACTIONS)];
     topics.into_iter().find(|(role, _)| role.factor_key() == property).map(|(_, name)| name)
+}
+
+/// Gives an internal topic whose replicas are not listed the replication factor that a broker property now sets.
+fn follow_property(census: &mut Census, target: Target<'_>, value: &str) {
+    let (Target::Server(property), Ok(factor)) = (target, value.parse()) else { return };
+    let follows = |it: &&mut CensusTopic| it.placement.is_empty() && created_with(property) == Some(it.name.as_str());
+    for topic in census.topics.iter_mut().filter(follows) {
+        topic.replication_factor = factor;
+    }
 }
 
 /// Returns the change of existing topics without which a setting would not take effect.

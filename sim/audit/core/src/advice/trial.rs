@@ -9,10 +9,13 @@ use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::Untested;
 use faultline_report::rerun::bugs::plan_without;
 use faultline_report::result::RunResult;
+use faultline_run::run::Finished;
 
 use super::candidates::{Candidate, Stage};
 use super::everyday::SideEffects;
 use super::figure::Figure;
+use super::goal::INVARIANT;
+use super::remainder::MetBugs;
 use super::search::Search;
 use super::setting::Change;
 use super::{Fix, apply};
@@ -21,6 +24,8 @@ use super::{Fix, apply};
 pub(super) struct Rerun {
     pub(super) plan: Plan,
     pub(super) result: RunResult,
+    /// The known bugs that the change ran into. They are fixed in `plan` and `result`.
+    pub(super) met_bugs: Option<MetBugs>,
 }
 
 /// Changes with the result of applying them all.
@@ -43,7 +48,7 @@ impl Search<'_> {
         if !self.reruns.contains_key(&edits) {
             // The candidates do not know every constraint between settings and versions.
             let Some(changed) = apply::changed(self.origin, self.plan, &change) else { return Ok(None) };
-            let rerun = changed.and_then(|plan| self.rerun(plan));
+            let rerun = changed.and_then(|plan| self.rerun_past_bugs(plan));
             self.reruns.insert(edits.clone(), rerun.map(Rc::new));
         }
         Ok(Some(Trial { parts, rerun: self.reruns[&edits].clone()? }))
@@ -51,13 +56,18 @@ impl Search<'_> {
 
     /// Runs a plan within the budget, and checks it against the gates.
     pub(super) fn rerun(&mut self, plan: Plan) -> Result<Rerun, Untested> {
+        Ok(self.execute(plan)?.0)
+    }
+
+    /// Like [`Self::rerun`], with the end of the run.
+    pub(super) fn execute(&mut self, plan: Plan) -> Result<(Rerun, Finished), Untested> {
         let plan = if self.fixed.is_empty() { plan } else { plan_without(&plan, self.fixed) };
         let mut recorder = Recorder::new(&plan.scenario).with_schedule(&plan.schedule);
         let events = self.finished.outcome.events;
         let finished = self.budget.run(events, || plan.begin(), &mut Inspecting(&mut recorder))?;
         let mut result = RunResult::new(&plan.scenario, &finished, recorder);
         result.enforce(&self.goal.gates);
-        Ok(Rerun { plan, result })
+        Ok((Rerun { plan, result, met_bugs: None }, finished))
     }
 
     /// Returns whether a trial clearly lowers the figure, without a violation or a worse kind of damage.
@@ -113,6 +123,12 @@ impl Search<'_> {
             }
         }
 
+        let mut unmet = if self.goal.is_red { self.goal.unmet(&trial.rerun.result) } else { Vec::new() };
+        let met_bugs = trial.rerun.met_bugs.as_ref().map(|met| met.bugs.clone()).unwrap_or_default();
+        if !met_bugs.is_empty() {
+            unmet.push(INVARIANT.to_owned());
+        }
+
         let change = joined(&trial.parts);
         Fix {
             causes: trial.parts.iter().map(|part| part.cause).collect(),
@@ -122,7 +138,9 @@ impl Search<'_> {
             scenario: Arc::clone(&self.plan.scenario),
             changed: trial.rerun.plan.clone(),
             other_seeds: 0,
-            unmet: if self.goal.is_red { self.goal.unmet(&trial.rerun.result) } else { Vec::new() },
+            unmet,
+            met_bugs,
+            shortfall: None,
             is_marginal: false,
             fails_other_faults: false,
             figures: Figure::ALL.map(shift).into(),

@@ -39,6 +39,11 @@ pub(super) fn stall(timing: &Timing, effect: &Effect, loads: LoadStalls) -> Stri
     if timing.roll_harm.is_some() && timing.harm.is_none() && !effect.is_unsafe() {
         return "Unknown. The simulation did no harm, but its brokers are quicker than the real ones.".to_owned();
     }
+    if !effect.stranded.is_empty() {
+        return "A broker that has lost its session keeps answering with outdated leaders, so its clients may stall \
+                until the server is back."
+            .to_owned();
+    }
     if effect.affected.contains_key(&Condition::Offline) {
         let mut text = "All reads and writes of an offline partition fail until it has a leader again.".to_owned();
         if effect.affected.len() > 1 {

@@ -1,12 +1,11 @@
 //! The adviser's fixes for an UNSAFE verdict, as text and as JSON.
 
 use faultline_audit_core::advice::Origin;
-use faultline_audit_core::advice::maintenance::{Depth, Search, Verdict, needs_change};
+use faultline_audit_core::advice::maintenance::{Depth, Rerun, Search, Verdict, needs_change};
 use faultline_audit_core::maintenance::{Check, Timing};
 use faultline_report::rerun::budget::Budget;
 use faultline_report::result::gates::Gates;
 use faultline_scenario::Scenario;
-use faultline_scenario::census::Census;
 
 use super::Report;
 use crate::report::Rows;
@@ -35,19 +34,21 @@ impl Report {
         needs_change(self)
     }
 
-    /// Returns the state that was checked.
-    pub const fn census(&self) -> &Census {
-        &self.check.subject.census
-    }
-
     /// Searches for fixes. `scenario` and `gates` are those of [`Self::new`].
-    pub fn find_fixes(&mut self, scenario: &Scenario, gates: &Gates, origin: &dyn Origin, budget: Budget) {
+    pub fn find_fixes(
+        &mut self,
+        scenario: &Scenario,
+        gates: &Gates,
+        origin: &dyn Origin,
+        rerun: Option<Rerun<'_>>,
+        budget: Budget,
+    ) {
         let source = self.source;
         let repeat = |scenario: &Scenario, census, depth| match depth {
             Depth::Census => Self::without_runs(scenario, census, source).ok(),
             Depth::Runs => Self::new(scenario, census, source, gates).ok(),
         };
-        self.fixes = Some(Search { scenario, origin, repeat: &repeat, budget }.fixes(self));
+        self.fixes = Some(Search { scenario, origin, repeat: &repeat, rerun, budget }.fixes(self));
     }
 
     /// Returns whether a search has found a fix.

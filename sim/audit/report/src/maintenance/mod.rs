@@ -9,6 +9,7 @@ mod fixes;
 mod links;
 mod migration;
 mod procedure;
+mod recheck;
 mod remedies;
 
 use std::collections::BTreeSet;
@@ -30,6 +31,7 @@ use self::extremes::Extremes;
 pub use self::extremes::unread_timers;
 use self::figures::{catch_up, stall};
 pub use self::migration::HiddenTarget;
+pub use self::recheck::WithCheck;
 use super::report::{CANNOT_JUDGE, Rows};
 
 /// Number of topics, and of partitions in each, that a row lists unless it is verbose.
@@ -218,6 +220,11 @@ impl Report {
         if worst.quorum.margin().is_none() {
             harms.push("the quorum without a majority".to_owned());
         }
+        if let Some(brokers) = named("broker", &worst.stranded) {
+            let is_kraft = self.check.subject.scenario.is_kraft();
+            let lost = if is_kraft { "a sure way to the next active controller" } else { "ZooKeeper" };
+            harms.push(format!("{brokers} without {lost}"));
+        }
         harms.extend(worst.affected.iter().map(|(condition, all)| format!("{} {}", counted(all), words(*condition))));
         if !harms.is_empty() {
             return format!("{action} leaves {}.{}", harms.join(" and "), self.uncounted(worst).unwrap_or_default());
@@ -303,7 +310,12 @@ impl Report {
             ("Assumed", self.caveats()),
             ("Links", self.link_tests(is_verbose)),
         ]);
-        format!("{}  {}\n{}", self.verdict(), self.headline(), super::text::rows(rows))
+        format!("{}\n{}", self.first_line(), super::text::rows(rows))
+    }
+
+    /// Returns the verdict with its headline.
+    pub fn first_line(&self) -> String {
+        format!("{}  {}", self.verdict(), self.headline())
     }
 
     fn groups(&self, effect: &Effect, limit: usize) -> Vec<String> {
@@ -345,7 +357,7 @@ impl Report {
                 "affected": effect.affected, "already": effect.already, "quorum": effect.quorum,
                 "quorum_margin": effect.quorum.margin(), "next_failure": effect.next_failure,
                 "wait_for": effect.awaited, "lacks_replicas": effect.lacks_replicas, "groups": effect.groups,
-                "deferred": effect.deferral,
+                "deferred": effect.deferral, "stranded": effect.stranded,
             })
         };
         json!({

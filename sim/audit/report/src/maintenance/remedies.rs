@@ -7,7 +7,7 @@ use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::units::show_span;
 use faultline_types::id::BrokerId;
 
-use super::{Report, counted};
+use super::{Report, counted, named};
 
 impl Report {
     pub(super) fn remedies(&self, effect: &Effect) -> Vec<String> {
@@ -32,6 +32,18 @@ impl Report {
                     many(quorum.voters as u64, "voter")
                 ));
             }
+        }
+
+        if let Some(brokers) = named("broker", &effect.stranded) {
+            let cluster = &self.check.subject;
+            let key = if !cluster.scenario.is_kraft() {
+                "zookeeper.connect"
+            } else if cluster.census.voter_lists.is_empty() {
+                "controller.quorum.bootstrap.servers"
+            } else {
+                "controller.quorum.voters"
+            };
+            lines.push(format!("Waiting does not help {brokers}: {key} must list every {}.", self.voter()));
         }
 
         let has_lag = effect.awaited.values().any(|awaited| awaited.lag > 0);

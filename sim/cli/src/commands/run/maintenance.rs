@@ -7,7 +7,6 @@ use std::path::Path;
 use faultline_audit::maintenance::{self, HiddenTarget, Report, Source};
 use faultline_audit_core::maintenance::is_maintenance;
 use faultline_import::{is_listing, listing_filter};
-use faultline_report::rerun::budget::Budget;
 use faultline_report::result::gates::Gates;
 use faultline_scenario::census::{Census, Fact, Unread};
 use faultline_scenario::deployment::ProcessKind;
@@ -15,27 +14,25 @@ use faultline_scenario::{Scenario, start};
 use faultline_types::id::BrokerId;
 use faultline_types::observation::{FaultClass, StepClass};
 
+use super::checked::Checked;
 use crate::options::args::{Format, RunArgs, RunFlags};
 use crate::options::cluster::Chosen;
 use crate::options::invocation::Invocation;
 use crate::options::live::LiveArgs;
-use crate::output::reruns;
 use crate::{Exit, Failure};
 
-/// Prints the check, and returns its exit status; `None` if the command asks for something else. `scenario` is the
-/// chosen one with its final faults.
+/// Makes the check; `None` if the command asks for something else. `scenario` is the chosen one with its final faults.
 ///
 /// # Errors
-/// A step cannot succeed, or the output cannot be written.
+/// A step cannot succeed.
 pub(super) fn check(
     args: &RunArgs,
     live: &LiveArgs,
     gates: &Gates,
     scenario: &Scenario,
     chosen: &mut Chosen,
-    out: &mut dyn Write,
     invocation: &Invocation,
-) -> Result<Option<Exit>, Failure> {
+) -> Result<Option<Checked>, Failure> {
     let is_live = !live.bootstrap_server.is_empty();
     if args.flags.check_determinism
         || !is_live && !is_planned_stop(&args.flags, invocation)
@@ -58,6 +55,7 @@ pub(super) fn check(
     };
 
     let several = || Failure::Input("--fault: the stops are in several clusters; check one at a time".to_owned());
+    let mut whole = scenario.clone();
     let (id, mut scenario) = match maintenance::target(scenario) {
         Some(target) => target,
         None if scenario.others.is_empty() => return Ok(None),
@@ -84,6 +82,7 @@ pub(super) fn check(
     let changes_topics = load.topics.is_some() || load.partitions.is_some();
     if changes_topics || load.rate.is_some() {
         load.apply(&mut scenario).map_err(Failure::Input)?;
+        load.apply(&mut whole).map_err(Failure::Input)?;
     }
     if changes_topics {
         census.topics = Census::of(&scenario).topics;
@@ -100,44 +99,8 @@ pub(super) fn check(
         }
     }
 
-    let mut report = Report::new(&scenario, std::mem::take(census), source, gates).map_err(Failure::Input)?;
-    let output = &args.flags.output;
-    let is_full_text = output.format == Format::Text && !output.quiet;
-    if is_full_text {
-        write!(out, "{}", report.text(output.laws))?;
-        out.flush()?;
-    }
-
-    if report.needs_change() && (is_full_text || output.format == Format::Json) {
-        let budget = reruns::budget(Budget::QUICK)?;
-        if budget.runs > 0 {
-            chosen.censuses[position].clone_from(report.census());
-            let origin = args.cluster.origin(args.scenario.as_deref(), &chosen.censuses, invocation)?;
-            report.find_fixes(&scenario, gates, &origin, budget);
-        }
-    }
-    match output.format {
-        Format::Json => writeln!(out, "{}", report.json())?,
-        Format::Text if output.quiet && report.is_safe() => {}
-        Format::Text if output.quiet => writeln!(out, "{}", report.text(false).lines().next().unwrap_or_default())?,
-        Format::Text => write!(out, "{}", report.fix_text(output.laws))?,
-    }
-    if is_full_text {
-        // A run that follows searches for a fix, and prints the remarks.
-        let has_run = needs_run(&args.flags, invocation);
-        if report.needs_run() && !has_run && !report.has_fix() {
-            writeln!(out, "\nAdd -v to see the run, and to search for a fix.")?;
-        }
-        // For a listing alone, they would describe invented zones and voters.
-        let remarks =
-            if has_run || matches!(source, Source::Live | Source::Topics) { &[] } else { &chosen.remarks[..] };
-        if has_run || !remarks.is_empty() {
-            writeln!(out)?;
-        }
-        remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
-    }
-    out.flush()?;
-    Ok(Some(if report.is_safe() { Exit::Clean } else { Exit::Broken }))
+    let report = Report::new(&scenario, census.clone(), source, gates).map_err(Failure::Input)?;
+    Ok(Some(Checked { report, source, scenario, whole }))
 }
 
 /// Prints the answer for the stop of a server that a migration hides, and returns its exit status.

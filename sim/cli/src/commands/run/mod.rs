@@ -1,5 +1,6 @@
 //! `sim run`: runs one scenario.
 
+mod checked;
 mod determinism;
 mod journal;
 mod maintenance;
@@ -8,9 +9,13 @@ pub mod print;
 
 use std::io::{self, Write};
 
+use faultline_audit::maintenance::WithCheck;
+use faultline_audit_core::advice::Origin;
 use faultline_audit_core::maintenance::coordinators;
 use faultline_report::text::parts;
+use faultline_scenario::Scenario;
 
+use self::checked::Pending;
 use self::journal::Journal;
 use self::print::{Context, Ended};
 use crate::options::args::{Format, RunArgs};
@@ -49,26 +54,37 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         return Ok(exit);
     }
     maintenance::check_input(args, &chosen, invocation)?;
-    let mut scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks, invocation)?;
+    let scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks, invocation)?;
     let knows_coordinators = chosen.censuses.iter().any(coordinators::are_placed);
-    let mut check = Vec::new();
-    // A missed limit comes before the check, and only the run tells whether there is one.
-    let is_first =
-        args.flags.output.format == Format::Json || !maintenance::has_limits(invocation) || unanswered.is_some();
-    let target: &mut dyn Write = if is_first { &mut out } else { &mut check };
-    let checked = maintenance::check(args, live, gates, &scenario, &mut chosen, target, invocation)?;
-    if let Some(exit) = checked.filter(|_| !maintenance::needs_run(&args.flags, invocation)) {
-        return Ok(exit);
-    }
+    let output = &args.flags.output;
+    let mut checked = maintenance::check(args, live, gates, &scenario, &mut chosen, invocation)?;
+    let origin = args.cluster.origin(named, &chosen.censuses, invocation)?;
+
     // The check has an answer for a cluster that was read in part, but a run would start from a state that is made up.
+    let has_run = maintenance::needs_run(&args.flags, invocation) && unanswered.is_none();
+    // A missed limit comes before the check, and only the run tells whether there is one.
+    let is_printed = !has_run || !maintenance::has_limits(invocation);
+    if let Some(checked) = checked.as_mut().filter(|_| is_printed) {
+        checked.print_verdict(output, &mut out)?;
+        if !has_run {
+            checked.print_fixes((&origin, gates), None, output, &mut out)?;
+            if output.format == Format::Text && !output.quiet {
+                checked.print_end(&chosen.remarks, &mut out)?;
+            }
+            return Ok(checked.exit());
+        }
+    }
     if let Some(why) = unanswered {
-        return checked.ok_or_else(|| live.failure(&why));
+        return Err(live.failure(&why));
     }
 
     // The check has calculated the loads from the real leaders. The run would move other partitions.
-    if checked.is_some() && knows_coordinators {
-        scenario = coordinators::without_loads(&scenario).into_owned();
-    }
+    let drops_loads = checked.is_some() && knows_coordinators;
+    let for_run = |scenario: &Scenario| {
+        let mut scenario =
+            if drops_loads { coordinators::without_loads(scenario).into_owned() } else { scenario.clone() };
+        plan::change(&mut scenario, &args.flags.changes, invocation).map(|()| scenario)
+    };
 
     let mut notes = Vec::new();
     match args.flags.output.format {
@@ -76,7 +92,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         Format::Text => chosen.print_remarks(&mut notes)?,
         Format::Json => chosen.remarks.iter().for_each(output::print_stderr),
     }
-    plan::change(&mut scenario, &args.flags.changes, invocation)?;
+    let mut scenario = for_run(&scenario)?;
     plan::check_memory(&scenario, 1, 1)?;
     gate::check(gates, &scenario)?;
     if args.flags.output.format == Format::Text && !args.flags.output.quiet {
@@ -90,21 +106,38 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         out.write_all(&notes)?;
         return determinism::check(&plan, &args.flags, &mut out);
     }
-    let origin = args.cluster.origin(named, &chosen.censuses, invocation)?;
-    let ended = match args.flags.output.format {
+
+    // A fix of the check is for one cluster, so it gives no run of several.
+    let rerun = |changed: &Scenario| {
+        let changed = for_run(changed).ok().filter(|_| plan.scenario.others.is_empty())?;
+        checked::missed_by(&Plan::new(changed, seeds), gates)
+    };
+    let of_check = checked.as_ref().map(|checked| (checked.exit(), checked.source, checked.whole.clone()));
+    let with_check =
+        of_check.as_ref().map(|(_, source, scenario)| WithCheck { origin: &origin, scenario, source: *source, gates });
+    let origin: &dyn Origin = with_check.as_ref().map_or(&origin, |origin| origin);
+    let ended = match output.format {
         Format::Text => print::print_text(
-            (&origin, &plan),
+            (origin, &plan),
             &RepeatCommand::run(&chosen.words, invocation),
-            Context { check: &String::from_utf8_lossy(&check), notes: &String::from_utf8_lossy(&notes) },
+            Context {
+                check: checked.as_mut().map(|checked| Pending { checked, is_printed, rerun: &rerun }),
+                notes: &String::from_utf8_lossy(&notes),
+            },
             &args.flags,
             gates,
             &mut out,
             invocation,
         )?,
-        Format::Json => print::print_json((&origin, &plan), &args.flags, gates, out, invocation)?,
+        Format::Json => {
+            if let Some(checked) = &mut checked {
+                checked.print_fixes((origin, gates), Some(&rerun), output, &mut out)?;
+            }
+            print::print_json((origin, &plan), &args.flags, gates, out, invocation)?
+        }
     };
     let Some(Ended { exit, finished, result }) = ended else { return Ok(Exit::Internal) };
-    let exit = checked.filter(|_| exit == Exit::Clean).unwrap_or(exit);
+    let exit = of_check.as_ref().filter(|_| exit == Exit::Clean).map_or(exit, |(exit, ..)| *exit);
     let journal = journal.map_or(Ok(()), |journal| journal.write(&finished));
     let written = args.flags.result.as_deref().map_or(Ok(()), |path| {
         let parts = parts::of(&plan, &finished, &result, &advice::warnings(&plan.scenario));

@@ -24,6 +24,7 @@ use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 use serde_json::json;
 
+use super::checked::Pending;
 use super::other_seeds::OtherSeeds;
 use crate::options::args::{Format, RunFlags};
 use crate::options::invocation::Invocation;
@@ -57,11 +58,10 @@ pub(super) struct Ended {
     pub result: RunResult,
 }
 
-/// The text that surrounds a run's first block. Either part may be empty.
-#[derive(Clone, Copy)]
+/// The text that surrounds a run's first block.
 pub(super) struct Context<'a> {
     /// The check before maintenance. It precedes the verdict, unless the run fails the command.
-    pub check: &'a str,
+    pub check: Option<Pending<'a>>,
     /// The remarks about the input files.
     pub notes: &'a str,
 }
@@ -74,7 +74,7 @@ pub(super) struct Context<'a> {
 pub(super) fn print_text(
     (origin, plan): (&dyn Origin, &Plan),
     again: &RepeatCommand,
-    Context { check, notes }: Context<'_>,
+    Context { mut check, notes }: Context<'_>,
     flags: &RunFlags,
     gates: &Gates,
     out: &mut impl Write,
@@ -96,12 +96,28 @@ pub(super) fn print_text(
     let file = kept.as_ref().ok().and_then(Option::as_deref);
     let log_file = file.and_then(|file| kafka_log::save(file.as_ref(), &log));
     let OutputFlags { quiet, laws: verbose, .. } = flags.output;
-    if exit == Exit::Clean {
-        write!(out, "{check}")?;
+    let summary = Summary::new(plan, &finished, &report.timeline);
+
+    // The first block has the other's verdict in a row, so that no search delays it.
+    if let Some(Pending { checked, is_printed, rerun }) = check.take_if(|it| it.is_printed || exit == Exit::Clean) {
+        if !is_printed {
+            checked.print_verdict(&flags.output, out)?;
+        }
+        if checked.searches(&flags.output, budget) {
+            print_row("Simulated", summary.headline(&report.result), out)?;
+        }
+        checked.print_fixes((origin, gates), Some(rerun), &flags.output, out)?;
+        if !quiet {
+            writeln!(out)?;
+        }
     }
     if !quiet || report.result.status() != Status::Pass {
-        let summary = Summary::new(plan, &finished, &report.timeline);
-        reruns::print_verdict(&summary, (origin, plan, &finished), &mut report.result, budget, verbose, out)?;
+        reruns::print_opening(&summary, &finished, &report.result, verbose, out)?;
+        if let Some(pending) = check.as_ref().filter(|_| budget.runs > 0 && !quiet) {
+            print_row("Check", pending.checked.report.first_line(), out)?;
+        }
+        let fixes =
+            reruns::print_explanation(&summary, (origin, plan, &finished), &mut report.result, budget, verbose, out)?;
         let mut refusal = String::new();
         details::rows(&mut refusal, "Bugs", allowance.as_ref().and_then(Allowance::refusal).map(str::to_owned));
         write!(out, "{refusal}")?;
@@ -111,8 +127,14 @@ pub(super) fn print_text(
             OtherSeeds::run(plan, &finished, &report.result, [flags.seed, flags.start_up_seed], budget, invocation);
         details::rows(&mut disagreement, "Seeds", others.and_then(|others| others.text()));
         write!(out, "{disagreement}")?;
-        if exit != Exit::Clean && !check.is_empty() {
-            writeln!(out, "\n{}", check.trim_end())?;
+        if let Some(Pending { checked, rerun, .. }) = check.filter(|it| !quiet || !it.checked.report.is_safe()) {
+            writeln!(out)?;
+            checked.print_verdict(&flags.output, out)?;
+            if !fixes.passes_command(&report.result) {
+                checked.print_fixes((origin, gates), Some(rerun), &flags.output, out)?;
+            } else if checked.report.needs_change() && !quiet {
+                print_row("Fix", "The check says SAFE after the first fix above.".to_owned(), out)?;
+            }
         }
         if verbose && !quiet {
             // The details list the steps, with their results.
@@ -146,6 +168,12 @@ pub(super) fn print_text(
     }
     out.flush()?;
     Ok(Some(Ended { exit: exit.with_output_errors(kept.err()), result: report.result, finished }))
+}
+
+fn print_row(label: &str, text: String, out: &mut impl Write) -> Result<(), Failure> {
+    let mut row = String::new();
+    details::rows(&mut row, label, [text]);
+    Ok(write!(out, "{row}")?)
 }
 
 /// Runs the plan and prints its report as JSON Lines. Returns `None` if the run failed and is not deterministic.

@@ -199,6 +199,9 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
     Some(Cause::new(CauseId::KnownDefect, Symptom::Violation, at, text).with_fix(fixes.join(" ")))
 }
 
+/// The start of the sentence for a bug that a release fixes.
+pub(crate) const UPGRADE: &str = "Upgrade:";
+
 /// Returns a sentence that names the versions that fix a bug.
 pub fn fix(defect: Defect) -> String {
     // The table has only the later of this bug's two ranges of releases.
@@ -213,6 +216,6 @@ pub fn fix(defect: Defect) -> String {
         releases if releases.ends_with("never") => {
             format!("No release fixes {} completely: {releases}.", defect.word())
         }
-        releases => format!("Upgrade: {} is fixed in {releases}.", defect.word()),
+        releases => format!("{UPGRADE} {} is fixed in {releases}.", defect.word()),
     }
 }

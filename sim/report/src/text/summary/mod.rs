@@ -369,10 +369,6 @@ impl<'a> Summary<'a> {
             };
             fixes.retain(|fix| cause.fix.as_ref() == Some(fix) || result.fixes.contains(fix) || is_of_bug(fix));
         }
-        // A longer grace period prevents the log recovery that untested advice would only shorten.
-        if has(result, crate::result::SHUTDOWN_CUT_SHORT) && result.bugs.is_empty() && !result.fixes.is_empty() {
-            fixes.retain(|fix| result.fixes.contains(fix));
-        }
         // The standby is the remedy for the loss of a cluster, and it worked.
         if self.completed_failover(result).is_some() {
             fixes.retain(|fix| result.fixes.contains(fix));

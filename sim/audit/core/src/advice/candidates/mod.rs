@@ -79,7 +79,11 @@ pub(super) fn at(
         Stage::Path => path::safe(figure, &settings, result, max_outage),
         _ => path::trade_offs(figure, &settings, result),
     };
-    all.into_iter().map(|(change, milder)| Proposal { candidate: Candidate { cause, change }, milder }).collect()
+    let proposal = |(change, milder): path::Values| Proposal {
+        candidate: Candidate { cause, change: settings.with_heartbeats(change) },
+        milder: milder.map(|change| settings.with_heartbeats(change)),
+    };
+    all.into_iter().map(proposal).collect()
 }
 
 /// States the risk of a timer that is lowered to `ms`.
@@ -126,7 +130,7 @@ pub(super) fn of<'a>(figure: Figure, scenario: &Scenario, result: &'a RunResult,
     for cause in impact.causes.iter().filter(explains) {
         let row = row_of(cause);
         let changes = row.of_cluster(max_outage).into_iter().chain(row.changes()).filter(|change| !change.is_empty());
-        for (rank, change) in changes.enumerate() {
+        for (rank, change) in changes.map(|change| row.settings.with_heartbeats(change)).enumerate() {
             ranked.push((rank, Candidate { cause: (cause.cluster, cause.id), change }));
         }
     }
@@ -356,12 +360,6 @@ impl Row<'_> {
         merged(self.settings.lower(timeout, ms).map(|setting| setting.with_risk(Some(false_failures(timeout, ms)))))
     }
 
-    /// Shortens a session, and keeps three heartbeats within it.
-    fn shorter_session(&self, session: Property, heartbeat: Property, ms: u64) -> Change {
-        let change = self.shorten(session, ms);
-        if change.is_empty() { change } else { change.and(merged(self.settings.lower(heartbeat, ms / 3))) }
-    }
-
     /// Restores the ZooKeeper session that Kafka has since 2.5, which outlasts more of a controller's absences.
     fn default_session(&self) -> Change {
         if self.settings.scenario.is_kraft() {
@@ -379,13 +377,7 @@ impl Row<'_> {
     }
 
     fn earliest(&self) -> Change {
-        let mut setting = self.settings.set(Consumer("auto.offset.reset"), "earliest");
-        // `--fault fail-over` gives a standby the settings of its source.
-        if self.settings.scenario.workload.stands_by
-            && let Some(setting) = &mut setting
-        {
-            "consumer.auto.offset.reset".clone_into(&mut setting.key);
-        }
+        let setting = self.settings.set(Consumer("auto.offset.reset"), "earliest");
         merged(setting.map(|setting| setting.with_risk(Some(FROM_THE_START.to_owned()))))
     }
 
@@ -406,7 +398,7 @@ impl Row<'_> {
         let shortest = |bound| self.highest(Server(bound)).unwrap_or(0).max(SHORT_TIMEOUT_MS);
         let classic = shortest("group.min.session.timeout.ms");
         let mut changes = vec![
-            self.shorter_session(Consumer("session.timeout.ms"), Consumer("heartbeat.interval.ms"), classic),
+            self.shorten(Consumer("session.timeout.ms"), classic),
             self.shorten(
                 Server("group.consumer.session.timeout.ms"),
                 shortest("group.consumer.min.session.timeout.ms"),

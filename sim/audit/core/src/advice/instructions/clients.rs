@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultline_scenario::advice::native_setting;
 use faultline_scenario::census::Bootstrap;
 use faultline_scenario::{Scenario, librdkafka};
-use faultline_types::id::BrokerId;
+use faultline_types::id::{BrokerId, ClusterId};
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::options::OptionValue as _;
@@ -65,6 +65,17 @@ pub(crate) fn spelled(library: ClientProfile, name: &str, value: &str) -> String
 }
 
 impl Draft<'_> {
+    /// Returns whether it is a client's file that names no known host, and that the import has given to this cluster.
+    /// That is the first one, unless it only receives a mirror's copies.
+    pub(super) fn is_default_client_of(&self, cluster: &Scenario) -> bool {
+        let (first, mirrors) = (ClusterId(0), &cluster.mirrors);
+        let is_source = mirrors.iter().any(|mirror| mirror.from == first);
+        let home = mirrors.iter().find(|mirror| mirror.to == first && !is_source).map_or(first, |mirror| mirror.from);
+        self.is_properties(Kind::Client)
+            && home == cluster.cluster_id
+            && !cluster.cluster_ids().any(|id| self.belongs_to(&cluster.seen_from(id)))
+    }
+
     /// Returns the library whose producers or consumers the file configures, if any.
     fn library(&self, client: Client) -> Option<ClientProfile> {
         let is_theirs = if client == Client::Producer { self.file.is_producer } else { self.file.is_consumer };
@@ -93,6 +104,14 @@ impl Draft<'_> {
 impl Writer<'_> {
     /// Sets an option, which has the Java client's name, in the terms of each client's library.
     pub(super) fn set_on_clients(&mut self, client: Client, name: &str, value: &str) {
+        for library in self.set_in_client_files(client, name, value) {
+            let kind = if library == ClientProfile::Java { String::new() } else { format!("{} ", library.show()) };
+            self.note(format!("every {kind}{}: {}", client.word(), spelled(library, name, value)));
+        }
+    }
+
+    /// Like [`Self::set_on_clients`], but only in the files. Returns the libraries that have none.
+    pub(super) fn set_in_client_files(&mut self, client: Client, name: &str, value: &str) -> BTreeSet<ClientProfile> {
         let mut without_file = libraries_of(client, self.before.0);
         let mut shared = Vec::new();
         for draft in &mut self.drafts {
@@ -123,10 +142,7 @@ impl Writer<'_> {
         for text in shared {
             self.hazard(text);
         }
-        for library in without_file {
-            let kind = if library == ClientProfile::Java { String::new() } else { format!("{} ", library.show()) };
-            self.note(format!("every {kind}{}: {}", client.word(), spelled(library, name, value)));
-        }
+        without_file
     }
 
     /// Adds all brokers to the bootstrap lists of the producers or consumers.

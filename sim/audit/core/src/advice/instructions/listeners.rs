@@ -1,9 +1,10 @@
-//! The addresses that the nodes' files advertise.
+//! The addresses that the nodes' files and containers advertise.
 
 use super::Kind;
 use crate::layout::voters;
 use crate::tools::Access;
 use faultline_scenario::Scenario;
+use faultline_scenario::cluster::Broker;
 
 use super::draft::Draft;
 use super::properties::entries;
@@ -12,31 +13,67 @@ pub(super) struct Listener {
     pub(super) name: String,
     /// Empty if the file does not name the host.
     host: String,
+    /// Whether the host is a variable whose value is unknown.
+    is_placeholder: bool,
     pub(super) port: u16,
     pub(super) is_of_controller: bool,
     is_secured: bool,
 }
 
+impl Listener {
+    /// Returns whether its address leads to the broker only on one machine.
+    fn is_loopback(&self) -> bool {
+        ["localhost", "[::1]"].contains(&self.host.as_str()) || self.host.starts_with("127.")
+    }
+}
+
+/// A lookup of one node's properties.
+type Properties<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+/// Parses `listeners` or `advertised.listeners`.
+fn parse(property: Properties<'_>, key: &str) -> Vec<Listener> {
+    let [list, controllers, protocols] = [key, "controller.listener.names", "listener.security.protocol.map"]
+        .map(|key| property(key).unwrap_or_default());
+    let listener = |entry: &str| {
+        let (name, address) = entry.split_once("://")?;
+        let (host, port) = address.rsplit_once(':')?;
+        let mapped = entries(&protocols).filter_map(|pair| pair.split_once(':')).find(|(own, _)| *own == name);
+        let protocol = mapped.map_or(name, |(_, protocol)| protocol).to_uppercase();
+        let is_placeholder = host.contains(['$', '{', '<', '%']);
+        let is_named = !["0.0.0.0", "[::]"].contains(&host) && !is_placeholder;
+        Some(Listener {
+            name: name.to_owned(),
+            host: if is_named { host.to_owned() } else { String::new() },
+            is_placeholder,
+            port: port.parse().ok()?,
+            is_of_controller: entries(&controllers).any(|controller| controller == name),
+            is_secured: protocol.contains("SSL") || protocol.contains("SASL"),
+        })
+    };
+    entries(&list).filter_map(listener).collect()
+}
+
+/// The addresses in one node's properties.
+struct Node<'a> {
+    broker: Option<&'a Broker>,
+    /// The listeners for clients.
+    listeners: Vec<Listener>,
+    zookeeper: Option<String>,
+}
+
+impl<'a> Node<'a> {
+    fn new(broker: Option<&'a Broker>, property: Properties<'_>) -> Self {
+        let advertised = parse(property, "advertised.listeners");
+        let mut listeners = if advertised.is_empty() { parse(property, "listeners") } else { advertised };
+        listeners.retain(|listener| !listener.is_of_controller);
+        Self { broker, listeners, zookeeper: property("zookeeper.connect") }
+    }
+}
+
 impl Draft<'_> {
-    /// Parses `listeners` or `advertised.listeners`.
+    /// Parses `listeners` or `advertised.listeners` of a property file.
     pub(super) fn listeners(&self, key: &str) -> Vec<Listener> {
-        let [list, controllers, protocols] = [key, "controller.listener.names", "listener.security.protocol.map"]
-            .map(|key| self.property(key).unwrap_or_default());
-        let listener = |entry: &str| {
-            let (name, address) = entry.split_once("://")?;
-            let (host, port) = address.rsplit_once(':')?;
-            let mapped = entries(&protocols).filter_map(|pair| pair.split_once(':')).find(|(own, _)| *own == name);
-            let protocol = mapped.map_or(name, |(_, protocol)| protocol).to_uppercase();
-            let is_named = !["0.0.0.0", "[::]"].contains(&host) && !host.contains(['$', '{', '<', '%']);
-            Some(Listener {
-                name: name.to_owned(),
-                host: if is_named { host.to_owned() } else { String::new() },
-                port: port.parse().ok()?,
-                is_of_controller: entries(&controllers).any(|controller| controller == name),
-                is_secured: protocol.contains("SSL") || protocol.contains("SASL"),
-            })
-        };
-        entries(&list).filter_map(listener).collect()
+        parse(&|key| self.property(key), key)
     }
 
     /// Returns whether it is a property file that names the servers of this cluster, which is one of several.
@@ -58,30 +95,43 @@ impl Draft<'_> {
         servers.any(|host| hosts.iter().any(|name| name == cluster.topology.host_name(host)))
     }
 
-    fn client_listeners(&self) -> Vec<Listener> {
-        let advertised = self.listeners("advertised.listeners");
-        let all = if advertised.is_empty() { self.listeners("listeners") } else { advertised };
-        all.into_iter().filter(|listener| !listener.is_of_controller).collect()
+    /// Returns the nodes that it configures.
+    fn nodes<'a>(&self, cluster: &'a Scenario) -> Vec<Node<'a>> {
+        if self.is_properties(Kind::Broker) {
+            let broker = self.node_id().and_then(|id| cluster.cluster.kafka.broker(id));
+            return vec![Node::new(broker, &|key| self.property(key))];
+        }
+
+        let mut nodes = Vec::new();
+        for container in self.containers() {
+            let Some(broker) = container.broker(cluster) else { continue };
+            let mut node = Node::new(Some(broker), &|key| container.property(key));
+            // Such a listener is often for clients outside, who cannot use the container's name.
+            node.listeners.retain(|listener| !listener.is_placeholder);
+            node.zookeeper.take_if(|list| list.contains('$'));
+            nodes.push(node);
+        }
+        nodes
     }
 }
 
 /// Returns the brokers' addresses: those of the listener to which the address `like` belongs, or else of one that
-/// needs no credentials.
+/// needs no credentials, and that other machines can reach.
 pub(super) fn access(cluster: &Scenario, drafts: &[Draft<'_>], like: Option<&str>) -> Access {
-    let nodes = || drafts.iter().filter(|draft| draft.is_properties(Kind::Broker));
+    let nodes = Vec::from_iter(drafts.iter().flat_map(|draft| draft.nodes(cluster)));
     let wanted = like.and_then(|address| address.rsplit_once(':')).and_then(|(host, port)| {
-        let on_port = nodes().flat_map(Draft::client_listeners).filter(|listener| port.parse() == Ok(listener.port));
-        on_port.min_by_key(|listener| listener.host != host).map(|listener| listener.name)
+        let on_port =
+            nodes.iter().flat_map(|node| &node.listeners).filter(|listener| port.parse() == Ok(listener.port));
+        on_port.min_by_key(|listener| listener.host != host).map(|listener| &listener.name)
     });
 
-    let zookeeper = nodes().find_map(|draft| draft.property("zookeeper.connect"));
+    let zookeeper = nodes.iter().find_map(|node| node.zookeeper.clone());
     let mut access = Access { zookeeper, ..Access::default() };
-    for draft in nodes() {
-        let broker = draft.node_id().and_then(|id| cluster.cluster.kafka.broker(id));
-        let rank = |listener: &Listener| (Some(&listener.name) != wanted.as_ref(), listener.is_secured);
-        let Some(listener) = draft.client_listeners().into_iter().min_by_key(rank) else { continue };
+    for node in &nodes {
+        let rank = |it: &&Listener| (Some(&it.name) != wanted, it.is_secured, it.is_loopback(), it.is_placeholder);
+        let Some(listener) = node.listeners.iter().min_by_key(rank) else { continue };
         access.is_secured |= listener.is_secured;
-        let Some(broker) = broker else { continue };
+        let Some(broker) = node.broker else { continue };
         let host = if listener.host.is_empty() { cluster.topology.host_name(broker.host) } else { &listener.host };
         access.brokers.insert(broker.id, format!("{host}:{}", listener.port));
     }

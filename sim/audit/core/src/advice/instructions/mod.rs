@@ -3,8 +3,10 @@
 //! The commands come first, and the edits with their rolling restart afterwards.
 
 mod clients;
+mod containers;
 mod descriptions;
 mod draft;
+mod ensemble;
 mod listeners;
 mod mirrors;
 mod nodes;
@@ -113,7 +115,7 @@ fn drafts<'a>(origin: &'a dyn Origin, cluster: &Scenario) -> Vec<Draft<'a>> {
     let files = origin.files().iter().filter(|file| file.kind != Some(Kind::MirrorMaker) && !is_listing(file));
     let mut drafts = Vec::from_iter(files.map(|file| Draft::new(file, origin)));
     if origin.census(ClusterId(1)).is_some() {
-        drafts.retain(|draft| draft.belongs_to(cluster));
+        drafts.retain(|draft| draft.belongs_to(cluster) || draft.is_default_client_of(cluster));
     }
     drafts
 }
@@ -296,8 +298,9 @@ impl<'a> Writer<'a> {
                 self.hazard(format!(
                     "The commands read an administrator's TLS and SASL settings from {CLIENT_CONFIG}."
                 ));
-            } else if self.access.brokers.is_empty() {
-                self.hazard("The commands assume a plaintext listener on port 9092: check --bootstrap-server.");
+            }
+            if let Some(address) = self.tools.assumed_address() {
+                self.urgent_hazard(format!("The commands assume a listener at {address}: check --bootstrap-server."));
             }
         }
 

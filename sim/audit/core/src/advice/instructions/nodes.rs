@@ -170,7 +170,18 @@ impl Writer<'_> {
         self.step(Phase::Nodes, apply, vec![undo]);
     }
 
-    fn add_zookeeper(&mut self, &NewNode { id, host, .. }: &NewNode<'_>) {
+    fn add_zookeeper(&mut self, node: &NewNode<'_>) {
+        let has_file = self.drafts.iter().any(|draft| draft.is_properties(Kind::Ensemble));
+        if has_file || self.add_zookeeper_service(node).is_none() {
+            self.add_to_zoo_cfg(node);
+        }
+        self.hazard(
+            "Add one ZooKeeper server at a time: start it, then restart the others one by one, the leader last. With \
+             reconfigEnabled=true, use `reconfig -add` instead of editing the list of servers.",
+        );
+    }
+
+    fn add_to_zoo_cfg(&mut self, &NewNode { id, host, .. }: &NewNode<'_>) {
         let mut has_file = false;
         for draft in self.drafts.iter_mut().filter(|draft| draft.is_properties(Kind::Ensemble)) {
             let Some((.., like)) = draft.properties().into_iter().find(|(_, key, _)| key.starts_with("server.")) else {
@@ -194,10 +205,6 @@ impl Writer<'_> {
             self.note(format!("every ZooKeeper server: server.{id}={host}:2888:3888"));
         }
         self.note(format!("new ZooKeeper server on {host}: the same zoo.cfg, and myid {id}"));
-        self.hazard(
-            "Add one ZooKeeper server at a time: start it, then restart the others one by one, the leader last. With \
-             reconfigEnabled=true, use `reconfig -add` instead of editing the list of servers.",
-        );
     }
 
     /// Moves a voter to another host. It keeps its id and its log, so the set of voters does not change.

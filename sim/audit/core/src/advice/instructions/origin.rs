@@ -4,6 +4,8 @@ use faultline_scenario::census::Census;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::id::ClusterId;
 
+use crate::advice::recheck::Recheck;
+
 /// The input from which a scenario was made. `faultline_audit::Files` is the one for imported files.
 pub trait Origin: Sync {
     /// Returns the census of a cluster; `None` if the scenario has all its topics.
@@ -20,6 +22,11 @@ pub trait Origin: Sync {
 
     /// Returns the values that set a broker property; `None` if the document is not for a Kafka chart.
     fn chart_keys(&self, file: &str, document: &Node, property: &str) -> Option<ChartKeys>;
+
+    /// Returns the check before maintenance, if the command has one next to its run.
+    fn check(&self) -> Option<&dyn Recheck> {
+        None
+    }
 }
 
 /// The origin of a scenario without files: a built-in one, or one that a program has made.

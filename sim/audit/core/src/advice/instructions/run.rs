@@ -1,5 +1,7 @@
 //! The instructions for a fix of a run, whose settings may concern servers, clients, mirrors and supervisors.
 
+use std::collections::BTreeSet;
+
 use faultline_analysis::timeline::many;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::CensusTopic;
@@ -34,6 +36,9 @@ pub(in crate::advice) fn of_run(
         for (target, setting) in settings {
             writer.out.needs.extend(releases::needed(*target, &before.scenario));
             writer.out.needs.extend(releases::other_platform(*target, &setting.value, before));
+            if *target == Target::Mirror(FACTOR) && before.scenario.cluster_id == scenario.cluster_id {
+                writer.warn_of_internal_topics(&setting.value);
+            }
             if of_scenario.is_none() {
                 writer.make(*target, setting, scenario, repairs);
             }
@@ -85,7 +90,11 @@ impl Writer<'_> {
             Target::Server(TRANSACTION_VERSION) => self.upgrade_feature(TRANSACTION_VERSION, value),
             Target::Server(key) => self.set_for_run(key, value),
             // The clients of a standby are those of its source, after the failover.
-            Target::Client(..) if cluster.workload.stands_by && Target::of(&setting.key, whole).0.is_none() => {}
+            Target::Client(client, name)
+                if cluster.workload.stands_by && Target::of(&setting.key, whole).0.is_none() =>
+            {
+                self.set_in_client_files(client, name, value);
+            }
             Target::Client(client, BOOTSTRAP_BROKERS) => self.list_all_brokers(client),
             Target::Client(client, name) => self.set_on_clients(client, name, value),
             Target::Topic(None, FACTOR) => self.set_with_topics(FACTOR, value),
@@ -132,6 +141,29 @@ impl Writer<'_> {
         if !thin.is_empty() {
             let names = first_few(&thin);
             self.urgent_hazard(format!("With {key}={value}, these topics have no replica to spare: {names}."));
+        }
+    }
+
+    /// Warns of MirrorMaker's internal topics that have fewer replicas than the copies get.
+    fn warn_of_internal_topics(&mut self, value: &str) {
+        let mut low = BTreeSet::new();
+        for connect in self.before.0.mirrors.iter().map(|mirror| &mirror.config.connect) {
+            let factors = [
+                ("checkpoints.topic", connect.checkpoints_topic_replication_factor),
+                ("heartbeats.topic", connect.heartbeats_topic_replication_factor),
+                ("offset-syncs.topic", connect.offset_syncs_topic_replication_factor),
+                ("offset.storage", connect.offset_storage_replication_factor),
+            ];
+            let is_low = |(_, factor): &(&str, u16)| value.parse().is_ok_and(|new: u16| *factor < new);
+            low.extend(factors.into_iter().filter(is_low).map(|(topic, factor)| format!("{topic}.{FACTOR}={factor}")));
+        }
+
+        if !low.is_empty() {
+            self.urgent_hazard(format!(
+                "MirrorMaker's internal topics keep fewer replicas, so the loss of a broker can still stop it: {}. Raise \
+                 these too, check config.storage.{FACTOR} and status.storage.{FACTOR}, and add replicas to the topics.",
+                Vec::from_iter(low).join(", ")
+            ));
         }
     }
 

@@ -168,21 +168,34 @@ impl Writer<'_> {
         for broker in &old.cluster.kafka.brokers {
             let missing =
                 new.cluster.zookeeper.servers.iter().filter(|server| !broker.zookeeper_connect.contains(&server.sid));
-            let hosts = missing.map(|server| new.topology.host_name(server.host));
-            let Some((value, draft)) =
-                self.file_of(broker.id).and_then(|draft| Some((draft.property(ZOOKEEPER_CONNECT)?, draft)))
-            else {
-                self.note(format!(
-                    "every broker: list all ZooKeeper servers in {ZOOKEEPER_CONNECT}, and keep any chroot"
-                ));
+            let hosts = Vec::from_iter(missing.map(|server| new.topology.host_name(server.host)));
+            if hosts.is_empty() {
                 continue;
-            };
+            }
+            let extended = |value: &str| with_servers(value, &hosts, client_port.as_deref());
 
-            let (list, chroot) = value.split_at(value.find('/').unwrap_or(value.len()));
-            let port = entries(list).find_map(|address| Some(address.rsplit_once(':')?.1)).or(client_port.as_deref());
-            let added = hosts.map(|host| format!("{host}:{}", port.unwrap_or("2181")));
-            let all: Vec<String> = [list.to_owned()].into_iter().chain(added).collect();
-            draft.set_property(ZOOKEEPER_CONNECT, &format!("{}{chroot}", all.join(",")));
+            if let Some((value, draft)) =
+                self.file_of(broker.id).and_then(|draft| Some((draft.property(ZOOKEEPER_CONNECT)?, draft)))
+            {
+                draft.set_property(ZOOKEEPER_CONNECT, &extended(&value));
+                continue;
+            }
+
+            let mut name = ZOOKEEPER_CONNECT.to_owned();
+            let edited = self.drafts.iter_mut().find_map(|draft| {
+                let own =
+                    draft.containers().into_iter().find(|it| it.broker(old).is_some_and(|it| it.id == broker.id))?;
+                let variable = own.setter(ZOOKEEPER_CONNECT)?;
+                name.clone_from(&variable.name);
+                // A pod's address is its service's, and a placeholder may hold anything.
+                if !own.is_service || variable.value.contains('$') {
+                    return None;
+                }
+                draft.set_variable(variable, &extended(&variable.value))
+            });
+            if edited.is_none() {
+                self.note(format!("every broker: list all ZooKeeper servers in {name}, and keep any chroot"));
+            }
         }
     }
 
@@ -227,6 +240,19 @@ impl Writer<'_> {
         }
         self.set_racks();
     }
+}
+
+/// Returns a value of `zookeeper.connect` with those of the `hosts` that it lacks. Brokers may share one line.
+fn with_servers(value: &str, hosts: &[&str], client_port: Option<&str>) -> String {
+    let (list, chroot) = value.split_at(value.find('/').unwrap_or(value.len()));
+    let port = entries(list).find_map(|address| Some(address.rsplit_once(':')?.1)).or(client_port).unwrap_or("2181");
+    let mut all = vec![list.to_owned()];
+    for address in hosts.iter().map(|host| format!("{host}:{port}")) {
+        if entries(list).all(|listed| listed != address) {
+            all.push(address);
+        }
+    }
+    format!("{}{chroot}", all.join(","))
 }
 
 fn is_topic_default(key: &str) -> bool {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::tools::{THROTTLE, plan_with_observers};
-use faultline_scenario::census::Platform;
+use faultline_scenario::census::{CensusTopic, Platform};
 use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::id::BrokerId;
@@ -11,7 +11,7 @@ use faultline_types::kafka::dynamic_config::MIN_ISR;
 
 use super::servers::value_of;
 use super::yaml::find;
-use super::{Phase, TRANSACTION_MIN_ISR, TRANSACTION_STATE, Writer};
+use super::{Kind, Phase, TRANSACTION_MIN_ISR, TRANSACTION_STATE, Writer};
 
 const PLAN: &str = "reassign.json";
 const ROLLBACK: &str = "rollback.json";
@@ -132,6 +132,7 @@ impl Writer<'_> {
             }
         }
 
+        self.leave_out_absent(&mut moving);
         self.note_unplanned(&moving);
         if forward.is_empty() {
             if !apply.is_empty() {
@@ -185,6 +186,24 @@ impl Writer<'_> {
             }
             commands
         })
+    }
+
+    /// Removes the internal topics that a listing lacks. Kafka will create them from the brokers' properties.
+    fn leave_out_absent(&mut self, unplanned: &mut BTreeSet<&str>) {
+        let census = self.before.1;
+        let has_file = self.origin.files().iter().any(|file| file.kind == Some(Kind::Topics) && !file.is_yaml);
+        let is_listed = census.topics.iter().any(|topic| !topic.placement.is_empty());
+        if !is_listed || !has_file && !census.reading.is_live {
+            return;
+        }
+
+        for name in Vec::from_iter(unplanned.extract_if(.., |name| CensusTopic::is_internal(name))) {
+            if !census.reading.is_live {
+                self.hazard(format!(
+                    "The listing has no {name}. If a filter left it out, it needs a reassignment too."
+                ));
+            }
+        }
     }
 
     fn note_unplanned(&mut self, topics: &BTreeSet<&str>) {
