@@ -9,7 +9,7 @@ use faultline_types::kafka::dynamic_config::MIN_ISR;
 
 use super::Goal;
 use super::analysis::{Analysis, Problem};
-use super::change::{ASSIGNMENT, Change, FACTOR, TRANSACTION_MIN_ISR, ZOOKEEPER_CONNECT};
+use super::change::{ASSIGNMENT, Change, FACTOR, TRANSACTION_MIN_ISR};
 use super::classes::Loss;
 use super::layout::Layout;
 use super::subject::{Role, Subject};
@@ -46,14 +46,7 @@ pub(super) fn changes(subject: &Subject, goal: &Goal) -> Result<Vec<Change>, Str
         repair.apply(servers::secure_quorum(&repair.subject.scenario, repair.covers_sites()))?;
     }
     if repair.has(Problem::ZooKeeperConnect) {
-        let cluster = &repair.subject.scenario;
-        let servers = cluster
-            .cluster
-            .zookeeper
-            .servers
-            .iter()
-            .map(|server| format!("{}:2181", cluster.topology.host_name(server.host)));
-        repair.apply([Change::setting(ZOOKEEPER_CONNECT, Vec::from_iter(servers).join(","))])?;
+        repair.apply(servers::connect_all(&repair.subject.scenario))?;
     }
 
     if repair.has(Problem::WeakAcks) {

@@ -43,6 +43,8 @@ pub struct Tools {
     is_secured: bool,
     /// The value of `--bootstrap-server`, quoted.
     server: String,
+    /// Whether that value is a guess.
+    is_assumed: bool,
     /// The value of `--zookeeper`, quoted.
     zookeeper: String,
 }
@@ -65,6 +67,7 @@ impl Tools {
             release: super::platform::release(cluster),
             is_kraft: cluster.is_kraft(),
             is_secured: access.is_secured,
+            is_assumed: server.is_some() && broker.is_some_and(|id| !access.brokers.contains_key(&id)),
             server: or_variable(server.as_deref(), "BOOTSTRAP"),
             zookeeper: or_variable(access.zookeeper.as_deref(), "ZOOKEEPER"),
         }
@@ -72,6 +75,11 @@ impl Tools {
 
     fn has(&self, first: &str) -> bool {
         self.release.is_none_or(|release| release.has(first))
+    }
+
+    /// Returns the address in the commands, if no input states it.
+    pub fn assumed_address(&self) -> Option<&str> {
+        if self.is_assumed { Some(&self.server) } else { None }
     }
 
     /// Returns the `--bootstrap-server` option.

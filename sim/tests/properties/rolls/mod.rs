@@ -3,6 +3,7 @@
 //! The cases run in this process. With `ANSWERS_PROGRAM`, that build of `sim` gives the verdicts and makes the runs.
 
 mod case;
+mod connect;
 mod examples;
 mod oracle;
 mod timed;

@@ -11,8 +11,8 @@ use faultline_types::kafka::constraints::Constraints;
 use faultline_types::kafka::group::offsets_partition;
 use serde::Serialize;
 
-use super::Down;
 use super::links::Replication;
+use super::{Down, stranded};
 use crate::layout::voters;
 use crate::subject::Subject;
 
@@ -99,6 +99,8 @@ pub struct Effect {
     pub down: Down,
     /// Those of the nodes that are stopped already.
     pub stopped_already: Vec<BrokerId>,
+    /// The other brokers that count as lost, because they list too few of the quorum's servers.
+    pub stranded: BTreeSet<BrokerId>,
     /// The partitions that lose a replica or get worse, and then do not accept all writes.
     pub affected: BTreeMap<Condition, Partitions>,
     /// The other partitions that do not accept all writes.
@@ -127,10 +129,16 @@ impl Effect {
     /// Checks the cluster as it is `then`, after any steps, and compares it with `today`.
     pub(crate) fn of(today: &Subject, then: &Subject, down: Down) -> Self {
         let (running_today, running) = (running_brokers(today), running_brokers(then));
-        let left = &running - &down.nodes;
+        let mut left = &running - &down.nodes;
         let stages = Vec::from_iter(down.earlier.iter().map(|nodes| &running - nodes));
         let mut effect = Self { quorum: quorum(then, &down), down, ..Self::default() };
         effect.stopped_already = Vec::from_iter(&effect.down.nodes & &then.census.stopped(&then.scenario));
+
+        // Without a majority, no session expires, and no list of servers would help.
+        if effect.quorum.margin().is_some() {
+            effect.stranded = stranded::among(&left, then, &effect.down);
+            left = &left - &effect.stranded;
+        }
 
         // A controlled shutdown moves the leaders while the quorum still has the server. A crash needs it afterwards.
         let margin = if effect.down.is_abrupt { effect.quorum.margin() } else { effect.quorum.margin_today() };
@@ -230,14 +238,15 @@ impl Effect {
         }
     }
 
-    /// Returns whether partitions or the quorum are affected.
+    /// Returns whether partitions or the quorum are affected, or a broker is stranded. Such a broker keeps answering
+    /// clients with outdated leaders.
     pub fn is_unsafe(&self) -> bool {
-        !self.affected.is_empty() || self.quorum.margin().is_none()
+        !self.affected.is_empty() || self.quorum.margin().is_none() || !self.stranded.is_empty()
     }
 
     /// Returns whether they would be affected even with every server running and in sync.
     pub fn needs_change(&self) -> bool {
-        !self.lacks_replicas.is_empty() || self.quorum.is_too_small()
+        !self.lacks_replicas.is_empty() || self.quorum.is_too_small() || !self.stranded.is_empty()
     }
 
     /// Records a topic whose replicas could be on any of the brokers that are down.

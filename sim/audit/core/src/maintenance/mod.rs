@@ -17,6 +17,7 @@ mod roll;
 mod session;
 pub(crate) mod sizes;
 mod stops;
+mod stranded;
 mod timing;
 
 use std::collections::BTreeSet;
@@ -25,6 +26,7 @@ use faultline_report::result::gates::Gates;
 use faultline_scenario::Scenario;
 use faultline_scenario::census::{Census, CensusTopic};
 use faultline_types::id::{BrokerId, Sid};
+use faultline_types::time::Span;
 
 pub use self::catch_up::{CatchUp, Copies};
 use self::coordinators::CoordinatorLoad;
@@ -44,6 +46,8 @@ pub struct Down {
     pub nodes: BTreeSet<BrokerId>,
     /// ZooKeeper servers.
     pub servers: BTreeSet<Sid>,
+    /// The longest time for which those servers may not serve.
+    pub servers_down_for: Span,
     /// Whether any of them gets no controlled shutdown.
     pub is_abrupt: bool,
     /// The growing subsets of `nodes` that were down for long enough that observers took their place.

@@ -74,7 +74,13 @@ pub(super) fn taken_down(
     deployment: &Deployment,
     controller: Option<BrokerId>,
 ) -> Option<Down> {
+    /// Allowance for a real ZooKeeper server to start and to sync with its leader.
+    const ZOOKEEPER_START: Span = Span::from_secs(10);
     let mut down = stopped_by(planned, deployment, controller)?;
+    if !down.servers.is_empty() {
+        let start = scenario.start_up.1.max(ZOOKEEPER_START);
+        down.servers_down_for = Span::from_ns(stopped_for(planned).as_ns().saturating_add(start.as_ns()));
+    }
     if matches!(planned.fault, Fault::Stop { .. } | Fault::Restart { .. }) {
         let kafka = &scenario.cluster.kafka;
         down.nodes.extend(down.servers.iter().flat_map(|sid| dependents(kafka, *sid)));
@@ -316,6 +322,9 @@ impl Down {
     fn extend(&mut self, other: &Self) {
         self.nodes.extend(&other.nodes);
         self.servers.extend(&other.servers);
+        // One stop may begin as the other ends.
+        self.servers_down_for =
+            Span::from_ns(self.servers_down_for.as_ns().saturating_add(other.servers_down_for.as_ns()));
         self.is_abrupt |= other.is_abrupt;
     }
 }

@@ -201,3 +201,52 @@ fn a_clients_file_keeps_its_library_and_its_listener() {
     let found = case.instruct(&[set("bootstrap.servers", "")], &files);
     assert_eq!(shown(&found), ["p:2: bootstrap.servers=out1:9001,out2:9002", "p:3: delete the line"]);
 }
+
+#[test]
+fn commands_use_an_address_that_a_container_advertises_or_else_warn() {
+    let compose = "services:\n  k1:\n    environment:\n      KAFKA_PROCESS_ROLES: broker\n      \
+                   KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,INNER://k1:19092";
+    let manifest =
+        "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: k}\nspec: {template: {spec: {containers: [{env: [
+  {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, {name: KAFKA_NODE_ID, value: '1'},
+  {name: KAFKA_PROCESS_ROLES, value: broker}, {name: KAFKA_ADVERTISED_LISTENERS, value: 'A://$(POD).kafka:9094'}]}]}}}";
+    let unreadable = manifest.replace("metadata.name}", "status.podIP}");
+    for (text, address, warnings) in
+        [(compose, "k1:19092", 0), (manifest, "k-0.kafka:9094", 0), (&unreadable, "k1:9092", 1)]
+    {
+        let found = Case::own("3.9.1").instruct(&[set_topic("logs", MIN_ISR, "1")], &[("c.yml", text)]);
+        assert!(found.commands[0].contains(&format!("--bootstrap-server {address} ")), "{found:?}");
+        assert_eq!(found.rows(false).iter().filter(|(label, _)| *label == "Warning").count(), warnings);
+    }
+}
+
+#[test]
+fn a_zookeeper_server_is_added_in_the_variables_of_a_compose_file() {
+    let cluster = |servers: &str| {
+        let text = format!(
+            "topology: {{sites: [a], hosts: {{k1: &h {{site: a}}, z1: *h, z2: *h}}}}
+cluster: {{zookeeper: {{servers: {{{servers}}}}}, kafka: {{version: 3.6.2, brokers: {{1: k1}}}}}}
+workload: {{topics: [{{name: logs, assignment: [[1]]}}], records_per_second: 1, consumers: [], producers: [{{host: k1}}]}}"
+        );
+        Scenario::parse("", &text).unwrap()
+    };
+    let (before, after) = (cluster("1: z1"), cluster("1: z1, 2: z2"));
+    let census = Census::of(&before);
+    let changes =
+        [Change::AddVoter { id: 2, host: "z2".to_owned(), site: "a".to_owned() }, set("zookeeper.connect", "")];
+
+    for (servers, added) in [
+        ("ZOOKEEPER_SERVERS: z1:2888:3888", ";z2:2888:3888"),
+        ("ZOO_SERVERS: server.1=z1:2888:3888;2181", " server.2=z2:2888:3888;2181"),
+    ] {
+        let text = format!(
+            "services:\n  z1:\n    environment:\n      {servers}\n  k1:\n    environment:\n      \
+             - KAFKA_ZOOKEEPER_CONNECT=z1:2181/kafka"
+        );
+        let files = Files::new(&[("c.yml".to_owned(), text)], &[]);
+        let edits = shown(&of((&before, &census), (&after, &census), &changes, &files));
+        assert_eq!(edits[0], format!("c.yml:4: {servers}{added}"));
+        assert_eq!(edits[1], "c.yml:7: - KAFKA_ZOOKEEPER_CONNECT=z1:2181,z2:2181/kafka");
+        assert!(edits.len() == 3 && edits[2].starts_with("c.yml: add the service z2, like z1"), "{edits:?}");
+    }
+}

@@ -24,6 +24,14 @@ pub(super) struct Version([u32; 3]);
 const CORRECTIONS: &[Correction] = &[
     Correction {
         version: Version([0, 1, 6]),
+        entry: "A broker that lists only stopped servers",
+        explains: |change| {
+            let mut stops = change.new.of_type("maintenance").flat_map(|check| list(&check["stops"]));
+            change.new.status.exit == Some(1) && stops.any(|stop| !list(&stop["stranded"]).is_empty())
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
         entry: "a cluster that had lost its quorum",
         explains: |change| {
             let is_at_end = |line: &&Value| line["expectation"].as_str().is_some_and(|name| name.contains("at_end."));

@@ -364,7 +364,9 @@ fn doubt(cluster: &Subject, actor: &str, slow: &Course, overlap: &Overlap, effec
 /// Describes the worst harm of an effect: `3 partitions of orders below min ISR`.
 fn describe(effect: &Effect) -> String {
     let Some((condition, partitions)) = effect.affected.first_key_value() else {
-        return "the quorum without a majority".to_owned();
+        let harm =
+            if effect.stranded.is_empty() { "the quorum without a majority" } else { "brokers without a controller" };
+        return harm.to_owned();
     };
     let count = many(partitions.values().map(|numbers| numbers.len() as u64).sum(), "partition");
     let state = match condition {
