@@ -1,6 +1,7 @@
 //! A run's verdict, causes and fixes, in each output format.
 
 mod answer;
+mod applied_fixes;
 mod blame;
 mod chains;
 mod classes;

@@ -35,6 +35,11 @@ pub(super) fn check_flags(question: &Question, before: &Answer) -> Result<(), St
             fix["set"]
         );
 
+        // Its figures are those of a run without these bugs.
+        if !list(&fix["known_bugs"]).is_empty() {
+            continue;
+        }
+
         let mut changed = question.clone();
         changed.options.extend(flags);
         let after = changed.measure()?;
@@ -57,9 +62,15 @@ pub(super) fn check_gain(fix: &Value, before: &Answer, after: &Answer) -> Result
 }
 
 pub(super) fn check_price(fix: &Value, before: &Answer, after: &Answer) -> Result<(), String> {
+    // Synced offsets get a longer warm-up, whose records are lost with a source that never returns.
+    let is_longer = word(&fix["text"]).contains("sync.group.offsets.enabled=true");
     for (name, least) in ANNOUNCED {
+        if is_longer && name == "lost_records" && figure(before, name) > 0 {
+            continue;
+        }
         let [was, is] = [before, after].map(|answer| figure(answer, name));
-        let is_announced = list(&fix["costs"]).iter().any(|cost| cost["figure"] == name);
+        let is_announced = list(&fix["costs"]).iter().any(|cost| cost["figure"] == name)
+            || name == "violations" && fix["known_bugs"].as_array().is_some_and(|bugs| !bugs.is_empty());
         ensure!(is_announced || is < was + least.max(was.div_ceil(10)), "{name} rose from {was} to {is}");
     }
     Ok(())

@@ -332,7 +332,10 @@ impl Design {
         let weakness = self.weaknesses[0];
         if self.is_mirrored() {
             let at_ms = random.within(5, 15) * 1_000;
-            question.faults.push(Phrase { text: "host-crash main forever".to_owned(), at_ms });
+            // The other failovers are planned ones.
+            if random.chance(1, 2) {
+                question.faults.push(Phrase { text: "host-crash main forever".to_owned(), at_ms });
+            }
             question.faults.push(Phrase { text: "fail-over standby".to_owned(), at_ms: at_ms + 10_000 });
             question.options.push("--deny=skipped-records".to_owned());
             return;

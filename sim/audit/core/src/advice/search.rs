@@ -9,6 +9,7 @@ use faultline_report::result::gates::are_measured;
 use faultline_report::result::{RunResult, class, open_outages};
 use faultline_run::run::Finished;
 use faultline_types::defect::Defect;
+use faultline_types::time::Span;
 
 use super::candidates::{self, Candidate, Proposal, Stage};
 use super::confirm::{Baselines, Rejection};
@@ -39,6 +40,8 @@ pub(super) struct Search<'a> {
     /// The reruns by their edits.
     pub(super) reruns: BTreeMap<BTreeSet<String>, Result<Rc<Rerun>, Untested>>,
     pub(super) baselines: Baselines,
+    /// The results without any change, but with the longer warm-up that one needs.
+    pub(super) by_warm_up: BTreeMap<Span, RunResult>,
     /// The changes that passed every test.
     pub(super) found: Vec<Fix>,
     /// The changes that helped with the run's own seed only, by their edits.
@@ -72,6 +75,7 @@ pub(super) fn search(
         fixed,
         reruns: BTreeMap::new(),
         baselines: Baselines::new(budget),
+        by_warm_up: BTreeMap::new(),
         found: Vec::new(),
         rejected: BTreeMap::new(),
         singles: BTreeSet::new(),
@@ -191,7 +195,7 @@ impl Search<'_> {
     }
 
     fn worsens(&self, trial: &Trial, figures: &[Figure]) -> bool {
-        figures.iter().any(|figure| figure.between(self.result, &trial.rerun.result).is_cost())
+        figures.iter().any(|figure| self.shift(*figure, trial).is_cost())
     }
 
     /// Tests the candidates of one stage, and keeps those that solve the problem. If none does, it returns the best

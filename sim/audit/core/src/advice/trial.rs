@@ -13,7 +13,7 @@ use faultline_run::run::Finished;
 
 use super::candidates::{Candidate, Stage};
 use super::everyday::SideEffects;
-use super::figure::Figure;
+use super::figure::{Figure, Shift};
 use super::goal::INVARIANT;
 use super::remainder::MetBugs;
 use super::search::Search;
@@ -49,9 +49,38 @@ impl Search<'_> {
             // The candidates do not know every constraint between settings and versions.
             let Some(changed) = apply::changed(self.origin, self.plan, &change) else { return Ok(None) };
             let rerun = changed.and_then(|plan| self.rerun_past_bugs(plan));
+            let rerun = rerun.and_then(|rerun| self.match_warm_up(&rerun.plan).map(|()| rerun));
             self.reruns.insert(edits.clone(), rerun.map(Rc::new));
         }
         Ok(Some(Trial { parts, rerun: self.reruns[&edits].clone()? }))
+    }
+
+    /// Repeats a run that lost records with the warm-up of a changed plan, if that differs. A cluster that is gone
+    /// takes all its records with it, and those of a longer warm-up are no harm of the change.
+    fn match_warm_up(&mut self, changed: &Plan) -> Result<(), Untested> {
+        let warm_up = changed.scenario.phases.warm_up;
+        let is_known = warm_up == self.plan.scenario.phases.warm_up || self.by_warm_up.contains_key(&warm_up);
+        if !is_known && Figure::LostRecords.of(self.result) > 0 {
+            let mut plan = self.plan.clone();
+            Arc::make_mut(&mut plan.scenario).phases.warm_up = warm_up;
+            let result = self.rerun(plan)?.result;
+            self.by_warm_up.insert(warm_up, result);
+        }
+        Ok(())
+    }
+
+    /// Returns the step of a figure from the original run to a trial. A higher loss counts from the same warm-up.
+    pub(super) fn shift(&self, figure: Figure, trial: &Trial) -> Shift {
+        let Rerun { plan, result, .. } = &*trial.rerun;
+        let shift = self.goal.shift(figure, self.result, result);
+        match self.by_warm_up.get(&plan.scenario.phases.warm_up) {
+            Some(unchanged) if figure == Figure::LostRecords && shift.after > shift.before => {
+                let excess = shift.after.saturating_sub(figure.of(unchanged));
+                // The two runs write at slightly different times.
+                if excess * 10 < shift.after { Shift { after: shift.before, ..shift } } else { shift }
+            }
+            _ => shift,
+        }
     }
 
     /// Runs a plan within the budget, and checks it against the gates.
@@ -73,7 +102,7 @@ impl Search<'_> {
     /// Returns whether a trial clearly lowers the figure, without a violation or a worse kind of damage.
     pub(super) fn helps(&self, figure: Figure, trial: &Trial) -> bool {
         let result = &trial.rerun.result;
-        let shift = |figure: Figure| self.goal.shift(figure, self.result, result);
+        let shift = |figure: Figure| self.shift(figure, trial);
 
         let is_gain = if self.goal.is_red && self.goal.is_met(result) {
             figure.rank(result) < figure.rank(self.result)
@@ -102,7 +131,7 @@ impl Search<'_> {
 
     /// Compares a trial with the original run. The fix is not yet tested with other seeds or failures.
     pub(super) fn fix(&self, stage: Stage, target: Figure, trial: &Trial) -> Fix {
-        let shift = |figure: Figure| self.goal.shift(figure, self.result, &trial.rerun.result);
+        let shift = |figure: Figure| self.shift(figure, trial);
         let is_complete = !self.finished.judgement.ended_early;
 
         let mut gains = vec![shift(target)];
