@@ -3,6 +3,7 @@
 mod listeners;
 mod migration;
 mod properties;
+mod voter_lists;
 
 use std::collections::BTreeSet;
 
@@ -90,6 +91,7 @@ pub fn cluster(
         }
     }
     apply_features(live, &mut import);
+    voter_lists::apply(live, &mut import);
     apply_state(live, &mut import);
     migration::apply(live, &mut import);
     apply_groups(live, &mut import);
