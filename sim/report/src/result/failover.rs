@@ -7,6 +7,7 @@ use faultline_analysis::impact::{Impact, STALL};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::fault::Fault;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::time::{Instant, Span};
 
@@ -75,7 +76,11 @@ pub(super) fn measure(
 ) -> Option<Failover> {
     let Switches { mut started, last_acknowledged, failover, failback } = switches;
     let at = failover?;
-    let mirror = scenario.mirrors.iter().position(|mirror| scenario.seen_from(mirror.to).workload.stands_by)?;
+    // With mirrors in both directions, either cluster may stand by.
+    let target = scenario.faults.iter().find(|it| matches!(it.fault, Fault::FailOver { .. })).map(|it| it.cluster);
+    let mirror = scenario.mirrors.iter().position(|mirror| Some(mirror.to) == target);
+    let mirror =
+        mirror.or_else(|| scenario.mirrors.iter().position(|it| scenario.seen_from(it.to).workload.stands_by))?;
     let (sampled, lag) = *finished.mirrors.get(mirror)?.figures.lag.iter().rfind(|(sampled, _)| *sampled <= at)?;
 
     let deployment = scenario.deployment();
