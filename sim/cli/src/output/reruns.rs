@@ -102,10 +102,9 @@ pub(crate) fn rerun<T>(message: &'static str, out: &mut impl Write, work: impl F
     let spinner = ProgressBar::new_spinner().with_message(message).with_finish(ProgressFinish::AndClear);
     spinner.enable_steady_tick(Duration::from_millis(200));
 
-    let counter = spinner.clone();
     let count = move || {
-        counter.inc(1);
-        counter.set_message(format!("{message} ({})", counter.position()));
+        spinner.inc(1);
+        spinner.set_message(format!("{message} ({})", spinner.position()));
     };
     Ok(with_progress(count, work))
 }
