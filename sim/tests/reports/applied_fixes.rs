@@ -84,3 +84,18 @@ fn more_replicas_for_a_mirrors_copies_name_its_internal_topics() {
     assert_eq!(fix["set"], json!(["mirror.replication.factor=3"]));
     assert_contains(&fix["hazards"].to_string(), &["can still stop it: checkpoints.topic.replication.factor=1. "]);
 }
+
+#[test]
+fn a_file_that_turns_idempotence_off_gets_it_back_with_acks_all_as_the_rerun_does() {
+    let directory = test_dir();
+    let inputs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/acks-one");
+    for name in ["docker-compose.yml", "topics.txt"] {
+        write(directory.path(), &format!("conf/{name}"), std::fs::read_to_string(inputs.join(name)).unwrap());
+    }
+    write(directory.path(), "conf/producer.properties", "acks=1\nenable.idempotence=false\n");
+
+    let options = "--cluster conf --kafka-version 3.9.1 --rate 3 --max-lost 0";
+    let lines = run(directory.path(), options, "cut broker1 broker2,broker3,zk1", "2", 1);
+    let edits = of_type(&lines, "fix")["edits"].as_array().unwrap();
+    assert_eq!(Vec::from_iter(edits.iter().map(|edit| &edit["text"])), ["acks=all", "enable.idempotence=true"]);
+}

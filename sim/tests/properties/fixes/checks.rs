@@ -146,7 +146,7 @@ fn labelled(output: &str, wanted: &str) -> String {
         // A label is indented by two spaces, and followed by at least two.
         if line.len() - content.len() <= 2 {
             (label, content) = content.split_once("  ").unwrap_or_default();
-            fixes += u32::from(label == "Fix");
+            fixes += u32::from(matches!(label, "Fix" | "Or"));
         }
         if label == wanted && fixes == 1 {
             parts.push(content);

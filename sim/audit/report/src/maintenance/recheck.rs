@@ -29,9 +29,9 @@ impl WithCheck<'_> {
         let (id, alone) = target(scenario)?;
         let (_, census) = scenario.cluster_ids().zip(censuses).find(|(other, _)| *other == id)?;
 
-        // A simulation can only withdraw a SAFE.
+        // A simulation can only make a verdict worse.
         let analysed = Report::without_runs(&alone, census.clone(), self.source).ok()?;
-        if analysed.is_safe() { Report::new(&alone, census, self.source, self.gates).ok() } else { Some(analysed) }
+        if analysed.is_unsafe() { Some(analysed) } else { Report::new(&alone, census, self.source, self.gates).ok() }
     }
 }
 

@@ -31,6 +31,7 @@ const SHORT_TIMEOUT_MS: u64 = 10_000;
 const RETENTION_MS: u64 = 604_800_000;
 const FROM_THE_START: &str =
     "a consumer without a committed offset reads all records again, which in production is the whole retention";
+const FSYNC: &str = "every write waits for an fsync";
 const MINUTE_MS: u64 = 60_000;
 /// The default of `zookeeper.session.timeout.ms` since KIP-537.
 const ZOOKEEPER_SESSION_MS: u64 = 18_000;
@@ -213,7 +214,7 @@ impl Row<'_> {
             _ if self.cause.explains == Symptom::SplitBrain => vec![self.default_session()],
             // An fsync for every record is no substitute for the replicas that the cluster could have.
             CauseId::UnflushedData if self.could_replicate() => Vec::new(),
-            CauseId::UnflushedData => vec![self.set_for_topics("flush.messages", "log.flush.interval.messages", "1")],
+            CauseId::UnflushedData => vec![self.flush_every_record()],
             CauseId::StaleLeader | CauseId::Reconnect | CauseId::FetchSource if is_of_reads => {
                 // A producer that waits for the same broker keeps its transaction open, which holds the reader back too.
                 let own = self.shorten(Consumer("request.timeout.ms"), SHORT_TIMEOUT_MS);
@@ -354,6 +355,13 @@ impl Row<'_> {
 
     fn set_for_topics(&self, own: &'static str, default: &'static str, value: &str) -> Change {
         self.for_topics(|topic| self.settings.set(self.settings.of_topic(topic, own, default), value))
+    }
+
+    fn flush_every_record(&self) -> Change {
+        self.for_topics(|topic| {
+            let property = self.settings.of_topic(topic, "flush.messages", "log.flush.interval.messages");
+            Some(self.settings.set(property, "1")?.with_risk(Some(FSYNC.to_owned())))
+        })
     }
 
     fn shorten(&self, timeout: Property, ms: u64) -> Change {

@@ -156,7 +156,7 @@ fn for_durability(settings: &Settings<'_>) -> Vec<Change> {
         let risk = format!("writes with acks=all stop while fewer than {count} replicas are in sync");
         for_topics(settings, MIN_ISR, MIN_ISR, |property| priced(settings.raise(property, count), &risk))
     };
-    let fsync = |property| priced(settings.set(property, "1"), "every write waits for an fsync");
+    let fsync = |property| priced(settings.set(property, "1"), super::FSYNC);
     vec![
         merged(settings.set(Producer("acks"), "all")),
         for_topics(settings, UNCLEAN_ELECTION, UNCLEAN_ELECTION, |property| settings.set(property, "false")),

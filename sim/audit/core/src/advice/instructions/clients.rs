@@ -18,6 +18,7 @@ use crate::advice::target::Client;
 use crate::change::libraries;
 
 const BOOTSTRAP: &str = "bootstrap.servers";
+const IDEMPOTENCE: &str = "enable.idempotence";
 const CONNECT_TIMEOUT: &str = "socket.connection.setup.timeout.ms";
 /// The limit on buffered records, which the Java client lacks.
 const BUFFER_RECORDS: &str = "buffer.records";
@@ -45,7 +46,7 @@ pub(crate) fn spelled(library: ClientProfile, name: &str, value: &str) -> String
         (ClientProfile::Sarama, "metadata.max.age.ms", _) => format!("config.Metadata.RefreshFrequency = {in_go}"),
         (ClientProfile::Sarama, CONNECT_TIMEOUT, _) => format!("config.Net.DialTimeout = {in_go}"),
         (ClientProfile::Sarama, "linger.ms", _) => format!("config.Producer.Flush.Frequency = {in_go}"),
-        (ClientProfile::Sarama, "enable.idempotence", _) => format!("config.Producer.Idempotent = {value}"),
+        (ClientProfile::Sarama, IDEMPOTENCE, _) => format!("config.Producer.Idempotent = {value}"),
         (ClientProfile::Sarama, "auto.offset.reset", _) if value == "earliest" => {
             "config.Consumer.Offsets.Initial = sarama.OffsetOldest".to_owned()
         }
@@ -54,7 +55,7 @@ pub(crate) fn spelled(library: ClientProfile, name: &str, value: &str) -> String
         (ClientProfile::FranzGo, CONNECT_TIMEOUT, _) => format!("kgo.DialTimeout({in_go})"),
         (ClientProfile::FranzGo, "delivery.timeout.ms", _) => format!("kgo.RecordDeliveryTimeout({in_go})"),
         (ClientProfile::FranzGo, "linger.ms", _) => format!("kgo.ProducerLinger({in_go})"),
-        (ClientProfile::FranzGo, "enable.idempotence", _) if value == "true" => {
+        (ClientProfile::FranzGo, IDEMPOTENCE, _) if value == "true" => {
             "the options without kgo.DisableIdempotentWrite()".to_owned()
         }
         (ClientProfile::FranzGo, "auto.offset.reset", _) if value == "earliest" => {
@@ -113,6 +114,7 @@ impl Writer<'_> {
     /// Like [`Self::set_on_clients`], but only in the files. Returns the libraries that have none.
     pub(super) fn set_in_client_files(&mut self, client: Client, name: &str, value: &str) -> BTreeSet<ClientProfile> {
         let mut without_file = libraries_of(client, self.before.0);
+        let is_idempotent = self.after.0.workload.producers.iter().all(|entry| entry.config.enable_idempotence);
         let mut shared = Vec::new();
         for draft in &mut self.drafts {
             if let Some(scenario) = draft.objects().first() {
@@ -130,6 +132,10 @@ impl Writer<'_> {
             // `acks=-1` already means `all`.
             if !(value == "all" && draft.property(&key).as_deref() == Some("-1")) {
                 draft.set_property(&key, value);
+            }
+            // The rerun's producers get idempotence back with acks=all, as Kafka's do unless their file turns it off.
+            if name == "acks" && is_idempotent && draft.property(IDEMPOTENCE).is_some_and(|own| own == "false") {
+                draft.set_property(IDEMPOTENCE, "true");
             }
             let is_of_both = [ProducerConfig::table(), ConsumerConfig::table()]
                 .iter()
