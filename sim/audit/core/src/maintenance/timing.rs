@@ -171,7 +171,13 @@ impl Timing {
         // A sample has more seeds and leaders than the one run of a roll, and may meet a known bug in a handover.
         for id in first_stops(scenario, subject, effects) {
             if timing.harm.is_none() {
-                timing.harm = Self::of_restart(id, scenario, subject, gates)?.harm;
+                let restart = Self::of_restart(id, scenario, subject, gates)?;
+                // The report's stall must be the one that its verdict is about.
+                if restart.harm.is_some() && restart.write_stall_ns > timing.write_stall_ns {
+                    (timing.write_stall_ns, timing.stall_cause) = (restart.write_stall_ns, restart.stall_cause);
+                    (timing.runs, timing.stalled_runs) = (timing.runs + restart.runs, restart.stalled_runs);
+                }
+                timing.harm = restart.harm;
             }
         }
 
