@@ -83,20 +83,6 @@ impl Change {
         }
     }
 
-    /// Formats changes as instructions. Servers that are added in the same site are told apart by their hosts.
-    pub fn texts(changes: &[Self], cluster: &Scenario) -> Vec<String> {
-        let texts = Vec::from_iter(changes.iter().map(|change| change.text(cluster)));
-        let describe = |(change, text): (&Self, &String)| match change {
-            Self::AddVoter { host, .. } | Self::AddBroker { host, .. }
-                if texts.iter().filter(|other| *other == text).count() > 1 =>
-            {
-                format!("{text}, on a new host {host}")
-            }
-            _ => text.clone(),
-        };
-        changes.iter().zip(&texts).map(describe).collect()
-    }
-
     /// Formats the change as an instruction.
     pub fn text(&self, cluster: &Scenario) -> String {
         let voter = if cluster.is_kraft() { "KRaft controller" } else { "ZooKeeper server" };
@@ -202,6 +188,20 @@ impl Change {
             _ => return None,
         })
     }
+}
+
+/// Formats changes as instructions. Servers that are added in the same site are told apart by their hosts.
+pub fn texts(changes: &[Change], cluster: &Scenario) -> Vec<String> {
+    let texts = Vec::from_iter(changes.iter().map(|change| change.text(cluster)));
+    let describe = |(change, text): (&Change, &String)| match change {
+        Change::AddVoter { host, .. } | Change::AddBroker { host, .. }
+            if texts.iter().filter(|other| *other == text).count() > 1 =>
+        {
+            format!("{text}, on a new host {host}")
+        }
+        _ => text.clone(),
+    };
+    changes.iter().zip(&texts).map(describe).collect()
 }
 
 /// Returns the line of `zoo.cfg` that declares an observer. The import skips such a server, so its site is unknown.

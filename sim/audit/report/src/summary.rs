@@ -3,7 +3,7 @@
 use faultline_analysis::released::without_state;
 use faultline_analysis::timeline::{about, many};
 use faultline_audit_core::analysis::{Problem, Weakness};
-use faultline_audit_core::change::Change;
+use faultline_audit_core::change;
 use faultline_audit_core::failure::Kind;
 use faultline_audit_core::search::MAX_CANDIDATES;
 use faultline_audit_core::{Goal, Outcome};
@@ -408,7 +408,7 @@ impl Cluster {
         self.search
             .recommendation
             .iter()
-            .flat_map(|found| Change::texts(&found.changes, &self.subject.scenario))
+            .flat_map(|found| change::texts(&found.changes, &self.subject.scenario))
             .collect()
     }
 }

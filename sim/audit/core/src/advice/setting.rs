@@ -77,7 +77,7 @@ impl Change {
 
     /// Returns one text for each edit, which identifies it.
     pub(super) fn edits(&self, scenario: &Scenario) -> BTreeSet<String> {
-        let layout = crate::change::Change::texts(&self.layout, scenario);
+        let layout = crate::change::texts(&self.layout, scenario);
         let sequence = self.sequence.iter().map(|sequence| sequence.text.clone());
         let throttle = self.throttle.map(sizes::throttle_instruction);
         let action = self.action.iter().map(|action| action.phrase.clone());
@@ -287,7 +287,7 @@ pub(super) fn instruction(change: &Change, scenario: &Scenario) -> String {
     let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
     sentences.extend(change.action.iter().map(|action| action.text.clone()));
     sentences.extend(change.throttle.map(sizes::throttle_instruction));
-    sentences.extend(crate::change::Change::texts(&change.layout, scenario).into_iter().map(|text| text + "."));
+    sentences.extend(crate::change::texts(&change.layout, scenario).into_iter().map(|text| text + "."));
     if !change.settings.is_empty() {
         let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();
         sentences.push(format!("Set {}.", phrases.join(" and ")));
