@@ -6,6 +6,8 @@ use super::operator::flags;
 use crate::properties::answers::question::{Answer, Question, list, number, word};
 use crate::properties::harness::ensure;
 
+/// The figures that are graver than any wait.
+const DAMAGE: [&str; 4] = ["violations", "lost_records", "skipped_records", "not_recovered"];
 /// The figures that a fix must report if they rise, each with the smallest rise that counts.
 const ANNOUNCED: [(&str, u64); 8] = [
     ("violations", 1),
@@ -45,7 +47,12 @@ pub(super) fn check_flags(question: &Question, before: &Answer) -> Result<(), St
         let after = changed.measure()?;
         for shift in list(&fix["gains"]).iter().chain(list(&fix["costs"])) {
             let [was, is] = [before, &after].map(|answer| figure(answer, word(&shift["figure"])));
-            ensure!(shift["before"] == was && shift["after"] == is, "{shift}, but measured {was} and {is}");
+            // The price also has damage that only another seed had.
+            let is_of_other_seed = was == 0 && is == 0 && DAMAGE.contains(&word(&shift["figure"]));
+            ensure!(
+                shift["before"] == was && (shift["after"] == is || is_of_other_seed),
+                "{shift}, but measured {was} and {is}"
+            );
         }
         check_gain(fix, before, &after)?;
         check_price(fix, before, &after)?;

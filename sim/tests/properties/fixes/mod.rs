@@ -190,7 +190,9 @@ fn check(case: &Case, answer: &Answer, fix: &Value) -> Result<Vec<Finding>, Obst
     if case.has_maintenance_check() {
         findings.push(("stops", checks::stops(fix, case, &fixed.question)));
     }
-    if case.question.seed % TEXT_EVERY == 1 && !prose::is_needed(fix) {
+    // If nothing needs changing, only -v lists a change that lessens the harm.
+    let is_in_first_block = answer.line("class")["no_change"].is_null();
+    if case.question.seed % TEXT_EVERY == 1 && is_in_first_block && !prose::is_needed(fix) {
         findings.push(("text", checks::rows(fix, &case.question)));
     }
     Ok(findings)
