@@ -190,7 +190,7 @@ impl Change {
     }
 }
 
-/// Formats changes as instructions. Servers that are added in the same site are told apart by their hosts.
+/// Formats changes as instructions. Servers that are added in the same site are named by their hosts.
 pub fn texts(changes: &[Change], cluster: &Scenario) -> Vec<String> {
     let texts = Vec::from_iter(changes.iter().map(|change| change.text(cluster)));
     let describe = |(change, text): (&Change, &String)| match change {

@@ -139,7 +139,7 @@ fn follow_note(deployment: &mut Deployment, note: &str) -> Result<(), Obstacle> 
     Err(Obstacle::Prose(note.to_owned()))
 }
 
-/// Takes back the changed defaults of new topics, unless the fix says to reassign the existing ones. Without a listing,
+/// Reverts the changed defaults of new topics, unless the fix says to reassign the existing ones. Without a listing,
 /// the import would apply them to topics that Kafka leaves as they are.
 fn keep_unlisted_topics(before: &Deployment, after: &mut Deployment, fix: &Value) {
     if fix.to_string().to_lowercase().contains("reassign") {

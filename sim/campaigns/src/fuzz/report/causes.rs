@@ -137,7 +137,7 @@ pub(super) fn fixes(
 }
 
 /// Returns the entries under `Fix`: the best tested change that the other seeds confirm, and any upgrade. Untested advice
-/// stands in only if the search found no change.
+/// is printed only if the search found no change.
 fn remedies(
     group: &Group,
     result: &RunResult,
