@@ -47,6 +47,18 @@ fn a_safe_answer_states_its_window() {
 }
 
 #[test]
+fn a_safe_answer_lists_the_link_from_an_idle_successor_to_the_stopping_leader() {
+    let mut state = state(Mode::ZooKeeper, &["cut k2 k1"], 5, "stop broker1");
+    (state.is_busy, state.min_isr, state.assignment) = (false, 1, vec![vec![1, 2], vec![3, 4]]);
+    let answer = check(&state, &Served::new(&state).describe(state.bootstrap).unwrap()).unwrap().json();
+
+    let is_wanted = |link: &&serde_json::Value| link["from"] == 2 && link["to"] == 1;
+    let link = answer["untested_links"].as_array().unwrap().iter().find(is_wanted).unwrap();
+    assert_contains(&link.to_string(), &["replication"]);
+    assert_eq!(outcome(&State::generate(62_575)).0, Outcome::Listed);
+}
+
+#[test]
 fn a_safe_answer_names_the_dropped_broker_that_misleads_clients_if_it_still_runs() {
     // Broker 3 has lost its ZooKeeper session, and keeps serving its last metadata.
     let state = State::generate(12_312);

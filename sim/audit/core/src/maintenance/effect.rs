@@ -180,7 +180,7 @@ impl Effect {
                     effect.add_next_failures(partition, rules, &left);
                     if loses_member && then.census.reading.is_live {
                         let min_isr = rules.min_isr(partition.current_leader(), partition.replicas.len());
-                        effect.replication.add(partition, &left, min_isr, &then.census.reading);
+                        effect.replication.add(partition, (&effect.down.nodes, &left), min_isr, &then.census.reading);
                     }
                 } else if loses_member || was().is_none_or(|was| condition < was) {
                     add(effect.affected.entry(condition).or_default(), topic, number);

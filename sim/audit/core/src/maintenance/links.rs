@@ -40,7 +40,7 @@ pub enum Listener {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
-    /// A follower fetches from the leader that its partition has after a stop.
+    /// A follower fetches from the leader that its partition has until or after a stop.
     Replication,
     /// A controller sends new leaders and ISRs to a broker in ZooKeeper mode.
     LeaderUpdates,
@@ -68,11 +68,11 @@ pub(super) struct Replication {
 }
 
 impl Replication {
-    /// Records a partition that loses a replica, and stays available on the brokers that are `left`.
+    /// Records a partition that loses its replicas on the nodes that go `down`, and stays available on those `left`.
     pub(super) fn add(
         &mut self,
         partition: &CensusPartition,
-        left: &BTreeSet<BrokerId>,
+        (down, left): (&BTreeSet<BrokerId>, &BTreeSet<BrokerId>),
         min_isr: usize,
         reading: &Reading,
     ) {
@@ -81,8 +81,8 @@ impl Replication {
         let fetches = |id| matches!(partition.impairment_of(id), None | Some(Impairment::FallingBehind));
         let usable = Vec::from_iter(all().filter(|id| left.contains(id) && fetches(*id)));
         let links_to = |leader: BrokerId| usable.iter().filter(move |id| **id != leader).map(move |id| (*id, leader));
-        for leader in &usable {
-            self.possible.extend(links_to(*leader));
+        for leader in all().filter(|id| usable.contains(id) || down.contains(id)) {
+            self.possible.extend(links_to(leader));
         }
 
         let is_member = |id: &BrokerId| partition.isr().any(|member| member == *id);
@@ -96,6 +96,8 @@ impl Replication {
             // The controller gives a partition back to its preferred leader every five minutes.
             leaders.extend(partition.replicas.first().filter(|id| **id != leader && usable.contains(id)));
         } else {
+            // A successor that cannot fetch from the stopping leader drops out of the ISR with the next write.
+            leaders.extend(partition.current_leader().filter(|id| down.contains(id)));
             // The controller elects the first replica that is in the ISR, which one that is catching up may be by then.
             let first_member = usable.iter().position(is_member).unwrap_or(usable.len());
             leaders.extend(usable.iter().take(first_member + 1));
