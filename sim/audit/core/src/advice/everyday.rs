@@ -13,6 +13,7 @@ use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::Budget;
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE};
 use faultline_report::result::{RunResult, SLOW_CATCH_UP};
+use faultline_scenario::census::CensusTopic;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::not_simulated::first_few;
 use faultline_types::id::BrokerId;
@@ -72,7 +73,7 @@ pub struct Comparison {
 pub struct SideEffects {
     /// One comparison for each [`Routine`]; none if the scenario has no Kafka cluster.
     pub comparisons: Vec<Comparison>,
-    /// Whether the stop of some broker was safe, and no longer is.
+    /// Whether the stop of some broker was safe, and now takes out a partition or can lose records.
     pub blocks_stops: bool,
     /// Whether the stop of some broker takes out a topic, or the quorum, that it did not take out before.
     pub stops_writes: bool,
@@ -146,9 +147,17 @@ impl Everyday {
             comparisons.push(Comparison { failure, worse, text });
         }
 
+        // The check before maintenance also refuses a stop whose run does harm. Without `acks=all`, that depends on the
+        // moment of the stop.
+        let is_harmful = |cluster: &Self| {
+            cluster.runs[Routine::Stop as usize].get()?.as_ref().map(Harms::of).map(|it| it.is_unsafe())
+        };
+        let becomes_harmful = is_harmful(&after) == Some(true) && is_harmful(self) != Some(true);
+        let may_lose = becomes_harmful || !weaker_acks(&self.subject, &after.subject).is_empty();
+
         SideEffects {
             comparisons,
-            blocks_stops: stopped.keys().any(was_safe),
+            blocks_stops: stopped.keys().any(was_safe) || may_lose && self.outages[0].keys().any(was_safe),
             stops_writes: !stopped.is_empty(),
             durability: lost_durability(&self.subject, &after.subject),
         }
@@ -259,6 +268,11 @@ impl Harms {
         }
     }
 
+    /// Returns whether the check before maintenance refuses a stop with this run.
+    fn is_unsafe(&self) -> bool {
+        self.loses_records || self.never_recovers
+    }
+
     /// Describes the gravest harm that the `old` cluster did not have.
     fn beyond(&self, old: &Self) -> Option<String> {
         // Readers wait for nothing while writes are blocked, and the run of a cluster with an outage hits the broker
@@ -342,15 +356,18 @@ fn failures(subject: &Subject) -> Vec<(Routine, Failure)> {
     Routine::ALL.into_iter().zip(all).filter_map(|(routine, failure)| Some((routine, failure?))).collect()
 }
 
+/// Returns the topics whose producers no longer use `acks=all` after a change.
+fn weaker_acks<'a>(before: &Subject, after: &'a Subject) -> Vec<&'a String> {
+    let is_weaker = |topic: &&CensusTopic| before.acks(topic) == Acks::All && after.acks(topic) != Acks::All;
+    after.census.topics.iter().filter(is_weaker).map(|topic| &topic.name).collect()
+}
+
 /// Describes the guarantees that a change gives up. No single failure of a healthy cluster need show their loss.
 pub(super) fn lost_durability(before: &Subject, after: &Subject) -> Vec<String> {
-    let [mut acks, mut copies, mut elections] = [const { Vec::new() }; 3];
+    let [mut copies, mut elections] = [const { Vec::new() }; 2];
     let earlier: BTreeMap<&str, _> = before.census.topics.iter().map(|topic| (topic.name.as_str(), topic)).collect();
     for new in &after.census.topics {
         let Some(old) = earlier.get(new.name.as_str()) else { continue };
-        if before.acks(old) == Acks::All && after.acks(new) != Acks::All {
-            acks.push(&new.name);
-        }
         if before.min_isr(old) > 1 && after.min_isr(new) == 1 {
             copies.push(&new.name);
         }
@@ -360,7 +377,7 @@ pub(super) fn lost_durability(before: &Subject, after: &Subject) -> Vec<String> 
     }
 
     let losses = [
-        (acks, "the crash of a leader"),
+        (weaker_acks(before, after), "the crash of a leader"),
         (copies, "the loss of a leader that is alone in its ISR"),
         (elections, "the election of a replica that is out of sync"),
     ];
