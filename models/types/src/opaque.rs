@@ -10,6 +10,7 @@ use crate::fingerprint::Unhashed;
 use crate::id::BrokerId;
 use crate::kafka::hosted::KafkaCode;
 use crate::kafka::log_size::OtherLogs;
+use crate::kafka::start::InternalTopics;
 use crate::supervisor::{Supervision, SupervisorEvent};
 
 /// A [`KafkaCode`], if there is one.
@@ -55,6 +56,21 @@ pub fn store_logs(logs: BTreeMap<BrokerId, OtherLogs>) -> StoredLogs {
 /// Returns a broker's other logs.
 pub fn logs(stored: &StoredLogs, broker: BrokerId) -> Option<OtherLogs> {
     stored.0.0.as_ref()?.get(&broker).copied()
+}
+
+/// The [`InternalTopics`], if any are stated.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct StoredTopics(Unhashed<Option<Arc<InternalTopics>>>);
+
+/// Wraps the coordinators' topics.
+pub fn store_topics(topics: InternalTopics) -> StoredTopics {
+    StoredTopics(Unhashed(if topics == InternalTopics::default() { None } else { Some(Arc::new(topics)) }))
+}
+
+/// Returns the wrapped topics.
+pub fn topics(stored: &StoredTopics) -> Option<&InternalTopics> {
+    stored.0.0.as_deref()
 }
 
 /// A [`SupervisorEvent`].

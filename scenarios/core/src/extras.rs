@@ -9,6 +9,7 @@
 //! | `strict_isr` | A hidden field of each broker's configuration | [`strict_isr`] |
 //! | `start.recovery_rate` | A hidden field of each broker's configuration | [`recovery_rate`] |
 //! | `start.other_logs` | A hidden field of each broker's configuration | [`other_logs`] |
+//! | `start.assignments` and `start.offsets_min_isr` | A hidden field of each broker's configuration | [`internal_topics`] |
 //! | The parts that run Kafka's own code | A hidden field of each broker's configuration | [`kafka_code`] |
 //! | The supervisor's timers | A hidden field of each broker's configuration | [`supervision`] |
 //! | Bounds on a verdict's figures | Checks of guests' metrics, in a form that no file can state | [`FigureBound::load`], [`FigureBound::store`] |
@@ -24,7 +25,7 @@ use std::sync::Arc;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::kafka::log_size::OtherLogs;
-use faultline_types::kafka::start::StartState;
+use faultline_types::kafka::start::{InternalTopics, StartState};
 use faultline_types::opaque;
 use faultline_types::supervisor::Supervision;
 use faultline_types::time::Span;
@@ -83,6 +84,20 @@ pub fn set_other_logs(kafka: &mut Kafka, mut logs: BTreeMap<BrokerId, OtherLogs>
     let stored = opaque::store_logs(logs);
     for broker in &mut kafka.brokers {
         broker.config.other_logs = stored.clone();
+    }
+}
+
+/// Returns the values of a cluster's keys `start.assignments` and `start.offsets_min_isr`. After a change of the cluster,
+/// only [`coordinators::assignment`](crate::start::coordinators::assignment) knows whether an assignment still applies.
+pub fn internal_topics(kafka: &Kafka) -> Option<&InternalTopics> {
+    kafka.brokers.iter().find_map(|broker| opaque::topics(&broker.config.internal_topics))
+}
+
+/// Sets `start.assignments` and `start.offsets_min_isr`. The default value removes them.
+pub fn set_internal_topics(kafka: &mut Kafka, topics: InternalTopics) {
+    let stored = opaque::store_topics(topics);
+    for broker in &mut kafka.brokers {
+        broker.config.internal_topics = stored.clone();
     }
 }
 

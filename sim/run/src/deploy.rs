@@ -445,7 +445,9 @@ pub(crate) fn controller_spec(
 
 /// Returns a server's configuration, with the scenario's constraints and starting state in the form that it uses.
 fn with_preset(config: &BrokerConfig, scenario: &Scenario) -> BrokerConfig {
-    BrokerConfig { start: None, preset: faultline_scenario::start::preset(scenario), ..config.clone() }
+    let internal_topics =
+        faultline_types::opaque::store_topics(faultline_scenario::start::coordinators::fitted(scenario));
+    BrokerConfig { start: None, preset: faultline_scenario::start::preset(scenario), internal_topics, ..config.clone() }
 }
 
 /// Returns the replica id for a broker's metadata fetches. On a combined node, it must differ from the controller's id,

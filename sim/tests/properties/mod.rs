@@ -10,6 +10,7 @@ mod cluster;
 mod fixes;
 mod harness;
 mod healthy;
+mod listed_coordinators;
 mod maintenance;
 mod necessary;
 mod no_hiding;

@@ -268,6 +268,9 @@ options! {
         /// The scenario's key `start.other_logs`, for the whole cluster.
         #[doc(hidden)]
         other_logs: crate::opaque::StoredLogs;
+        /// The scenario's keys `start.assignments` and `start.offsets_min_isr`, for the whole cluster.
+        #[doc(hidden)]
+        internal_topics: crate::opaque::StoredTopics;
         /// The facts that a run derives from its scenario for every server.
         #[doc(hidden)]
         #[serde(skip)]

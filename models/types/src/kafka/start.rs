@@ -53,6 +53,16 @@ pub struct GroupStart {
     pub is_stopped: bool,
 }
 
+/// The existing topics of the coordinators, as far as the brokers' properties do not decide them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct InternalTopics {
+    /// The replicas of each partition, preferred leader first. The cluster places a topic that is absent.
+    pub assignments: BTreeMap<Topic, Vec<Vec<BrokerId>>>,
+    /// The `min.insync.replicas` with which `__consumer_offsets` overrides that of the brokers.
+    pub offsets_min_isr: Option<u32>,
+}
+
 /// The data from before the run that a replica lacks. It does not fetch until it has copied that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_scenario::start::coordinators::own_min_isr;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::{BrokerId, FaultId, Group, HostId, MemberId, ProcessId, Topic, TopicPartition};
@@ -662,10 +663,11 @@ impl State {
         let identity = broker.and_then(|broker| self.identity(broker));
         let dynamic = operations.property(MIN_ISR, partition.topic, identity).and_then(|value| value.parse().ok());
         let installed = broker.and_then(|broker| operations.installed_min_isr(broker));
-        let configured = match partition.topic {
+        let of_internal = own_min_isr(&self.scenario.cluster.kafka, partition.topic);
+        let configured = match of_internal {
             // The coordinator creates this topic with a `min.insync.replicas` of its own.
-            Topic::TRANSACTION_STATE => self.configured_min_isr(partition.topic),
-            _ => dynamic.or(installed.map(|(value, _)| value)).unwrap_or(self.initial_min_isr),
+            Some(own) => own as usize,
+            None => dynamic.or(installed.map(|(value, _)| value)).unwrap_or(self.initial_min_isr),
         };
         let value = if self.is_strict(broker) { configured.min(self.replica_count(partition)) } else { configured };
         let step = (configured != self.configured_min_isr(partition.topic)).then(|| {
@@ -675,7 +677,7 @@ impl State {
         let own = || self.scenario.workload.spec(partition.topic).is_some_and(|it| it.properties.contains_key(MIN_ISR));
         let level = match partition.topic {
             Topic::TRANSACTION_STATE => Level::TransactionLog,
-            _ if own() => Level::Topic,
+            _ if of_internal.is_some() || own() => Level::Topic,
             _ => Level::Cluster,
         };
         MinIsr { value, step: step.flatten(), level }
@@ -683,8 +685,8 @@ impl State {
 
     /// Returns the `min.insync.replicas` that the scenario gives a topic.
     fn configured_min_isr(&self, topic: Topic) -> usize {
-        if let (Topic::TRANSACTION_STATE, Some(broker)) = (topic, self.scenario.cluster.kafka.brokers.first()) {
-            return broker.config.transaction_state_log_min_isr as usize;
+        if let Some(own) = own_min_isr(&self.scenario.cluster.kafka, topic) {
+            return own as usize;
         }
         let own = self.scenario.workload.spec(topic).and_then(|spec| spec.properties.get(MIN_ISR));
         own.and_then(|value| value.trim().parse().ok()).unwrap_or(self.initial_min_isr)

@@ -9,6 +9,7 @@ mod transaction_log;
 use std::collections::BTreeSet;
 use std::fmt;
 
+use faultline_types::id::Topic;
 use faultline_types::kafka::kraft::readers::Reader;
 use faultline_types::time::Span;
 
@@ -34,7 +35,12 @@ pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
     let are_alike = scenario.workload.named_topics.is_empty();
     let topics = are_alike.then_some(("the topics", u32::from(scenario.workload.replication_factor)));
     let has_groups = !scenario.workload.groups().is_empty();
-    let offsets = kafka.brokers.first().filter(|_| has_groups).map(|it| it.config.offsets_topic_replication_factor);
+    let follows_brokers = crate::start::coordinators::own_min_isr(kafka, Topic::CONSUMER_OFFSETS).is_none();
+    let offsets = kafka
+        .brokers
+        .first()
+        .filter(|_| has_groups && follows_brokers)
+        .map(|it| it.config.offsets_topic_replication_factor);
     for (topics, factor) in topics.into_iter().chain(offsets.map(|factor| ("__consumer_offsets", factor))) {
         let configured = kafka.min_isr(u32::MAX);
         let effective = kafka.min_isr(factor);

@@ -381,10 +381,9 @@ impl Draft<'_> {
     /// Returns the fewest replicas with which a topic still accepts `acks=all` writes.
     fn smallest_factor(&self, topic: Topic) -> usize {
         let own = self.scenario.workload.spec(topic).and_then(|spec| spec.properties.get(MIN_ISR)?.parse().ok());
-        let brokers = self.scenario.cluster.kafka.brokers.iter().map(|broker| match topic {
-            Topic::TRANSACTION_STATE => broker.config.transaction_state_log_min_isr,
-            _ => broker.config.min_insync_replicas,
-        });
+        let kafka = &self.scenario.cluster.kafka;
+        let of_internal = crate::start::coordinators::own_min_isr(kafka, topic);
+        let brokers = kafka.brokers.iter().map(|broker| of_internal.unwrap_or(broker.config.min_insync_replicas));
         brokers.chain(own).max().unwrap_or(1) as usize
     }
 }

@@ -289,6 +289,8 @@ fn start() -> Json {
         ("copy_rate", Value::RateOfBytes.schema()),
         ("recovery_rate", Value::RateOfBytes.schema()),
         ("other_logs", json!({"anyOf": [logs(), each(logs())]})),
+        ("assignments", each(list(list(whole())))),
+        ("offsets_min_isr", whole()),
         ("groups", each(object([("lag", whole()), ("stopped", yes_or_no())]))),
         ("partitions", each(partition)),
     ])

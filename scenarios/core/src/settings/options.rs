@@ -158,6 +158,9 @@ pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(),
     // With the prefix, the key means the brokers alone.
     if owner == Owner::Broker && key == name {
         topics::set_overrides(&mut scenario.workload, name, value);
+        if name == faultline_types::kafka::dynamic_config::MIN_ISR {
+            crate::start::coordinators::set_offsets_min_isr(&mut scenario.cluster.kafka, None);
+        }
     }
     Ok(())
 }

@@ -67,8 +67,12 @@ pub fn clear(scenario: &mut Scenario) -> Option<StartState> {
 
 /// Adapts the state of each cluster after a change of its brokers, topics or settings.
 pub fn refit(scenario: &mut Scenario) {
-    if is_stated(scenario) {
+    let has_topics = |kafka| extras::internal_topics(kafka).is_some();
+    let others_have_topics = scenario.others.iter().any(|other| has_topics(&other.cluster.kafka));
+    if is_stated(scenario) || has_topics(&scenario.cluster.kafka) || others_have_topics {
         *scenario = scenario.in_each_cluster(|one| {
+            let topics = coordinators::fitted(one);
+            extras::set_internal_topics(&mut one.cluster.kafka, topics);
             if let Some(state) = clear(one) {
                 set(one, state);
             }
@@ -202,6 +206,12 @@ pub fn simpler(scenario: &Scenario) -> Vec<Scenario> {
     if !extras::other_logs(&scenario.cluster.kafka).is_empty() {
         let mut simpler = scenario.clone();
         extras::set_other_logs(&mut simpler.cluster.kafka, BTreeMap::new());
+        all.push(simpler);
+    }
+
+    if extras::internal_topics(&scenario.cluster.kafka).is_some_and(|stated| stated.offsets_min_isr.is_none()) {
+        let mut simpler = scenario.clone();
+        coordinators::clear(&mut simpler);
         all.push(simpler);
     }
 

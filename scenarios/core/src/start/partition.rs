@@ -8,6 +8,7 @@ use faultline_types::kafka::constraints::Constraints;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::kafka::start::{Backlog, PartitionPreset, PartitionStart};
 
+use super::coordinators;
 use crate::budget::has_eligible_replicas;
 use crate::cluster::Kafka;
 use crate::placement;
@@ -18,6 +19,7 @@ pub(crate) struct TopicRules<'a> {
     kafka: &'a Kafka,
     stopped: &'a BTreeSet<BrokerId>,
     assignment: &'a [Vec<BrokerId>],
+    is_internal: bool,
     constraints: Option<Constraints>,
     min_isr: usize,
     pub(crate) is_unclean: bool,
@@ -28,12 +30,20 @@ impl<'a> TopicRules<'a> {
         let kafka = &scenario.cluster.kafka;
         let spec = scenario.workload.spec(topic);
         let own = |key: &str| spec.and_then(|spec| spec.properties.get(key));
-        let factor = u32::from(scenario.workload.replication_factor_of(topic));
-        let min_isr = own(MIN_ISR).and_then(|value| value.parse().ok()).unwrap_or_else(|| kafka.min_isr(factor));
+        let (factor, min_isr, assignment) = if topic.is_internal() {
+            let factor = coordinators::replication_factor(kafka, topic);
+            (factor, coordinators::own_min_isr(kafka, topic), coordinators::assignment(scenario, topic))
+        } else {
+            let factor = u32::from(scenario.workload.replication_factor_of(topic));
+            let assignment = spec.map_or(&[][..], |spec| &spec.assignment);
+            (factor, own(MIN_ISR).and_then(|value| value.parse().ok()), assignment)
+        };
+        let min_isr = min_isr.unwrap_or_else(|| kafka.min_isr(factor));
         Self {
             kafka,
             stopped,
-            assignment: spec.map_or(&[], |spec| &spec.assignment),
+            assignment,
+            is_internal: topic.is_internal(),
             constraints: placement::of_topic(scenario, topic).ok().flatten(),
             min_isr: min_isr.min(factor) as usize,
             is_unclean: own(UNCLEAN_ELECTION)
@@ -102,6 +112,9 @@ impl<'a> TopicRules<'a> {
         let (replicas, target) = (self.replicas(number), &state.moving_to);
         if target.is_empty() {
             return Ok(());
+        }
+        if self.is_internal {
+            return Err("an internal topic is created on demand, so it cannot start with a reassignment".to_owned());
         }
         let is_initial = |id: &BrokerId| self.kafka.initial_brokers().any(|broker| broker.id == *id);
         if !assignment::is_valid(target) || !target.iter().all(is_initial) {

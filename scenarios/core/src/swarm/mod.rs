@@ -222,6 +222,7 @@ impl Swarm {
             // These fit only the scenario's own brokers.
             scenario = scenario.in_each_cluster(|one| {
                 crate::start::clear(one);
+                crate::start::coordinators::clear(one);
                 crate::extras::set_other_logs(&mut one.cluster.kafka, Default::default());
                 crate::placement::clear(one);
             });

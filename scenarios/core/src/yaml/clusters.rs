@@ -26,6 +26,15 @@ pub(super) fn starts<'a>(fields: &mut Fields<'a>) -> Vec<(ClusterId, Item<'a>)> 
     clusters.filter_map(|(id, (_, cluster))| Some((id, cluster.fields().optional("start")?))).collect()
 }
 
+/// Returns the `workload` section of each cluster that has one.
+pub(super) fn workloads<'a>(fields: &mut Fields<'a>) -> Vec<(ClusterId, Item<'a>)> {
+    let Some(several) = fields.optional("clusters") else {
+        return fields.optional("workload").into_iter().map(|it| (ClusterId(0), it)).collect();
+    };
+    let clusters = (0..=u8::MAX).map(ClusterId).zip(several.entries("clusters"));
+    clusters.filter_map(|(id, (_, cluster))| Some((id, cluster.fields().optional("workload")?))).collect()
+}
+
 /// Reads all clusters; always returns at least one.
 pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedCluster> {
     let cluster = fields.optional("cluster");

@@ -100,6 +100,13 @@ fn read(item: &Item<'_>, file_name: &str) -> (Scenario, Vec<Census>) {
         crate::start::set(&mut one, state);
         scenario = one.seen_from(scenario.cluster_id);
     }
+    for (id, section) in clusters::workloads(&mut fields).into_iter().filter(|_| item.report.is_clean()) {
+        let (workload, cluster) = match scenario.others.iter().find(|other| other.id == id) {
+            Some(other) => (&other.workload, &other.cluster),
+            None => (&scenario.workload, &scenario.cluster),
+        };
+        super::workload::check_commits(&section, workload, &cluster.kafka);
+    }
     if let Some(section) = fields.optional("supervisor").filter(|_| item.report.is_clean()) {
         super::supervisor::read(&section, &mut scenario);
     }

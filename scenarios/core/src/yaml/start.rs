@@ -12,7 +12,7 @@ use crate::scenario::Scenario;
 use crate::start::{self, MAX_GROUP_PAUSE, TopicRules, coordinators, logs};
 use crate::units::{self, show_span};
 
-/// Reads the state of the scenario's current cluster, and stores its recovery rate and other logs.
+/// Reads the state of the scenario's current cluster, and stores the parts that are no fields of it.
 pub(super) fn read(item: &Item<'_>, scenario: &mut Scenario) -> StartState {
     let mut fields = item.fields();
     let mut state = StartState::default();
@@ -29,6 +29,13 @@ pub(super) fn read(item: &Item<'_>, scenario: &mut Scenario) -> StartState {
     crate::extras::set_recovery_rate(&mut scenario.cluster.kafka, recovery_rate);
     if let Some(other) = fields.optional("other_logs") {
         read_other_logs(&other, scenario);
+    }
+    if let Some(assignments) = fields.optional("assignments") {
+        read_assignments(&assignments, scenario);
+    }
+    if let Some(item) = fields.optional("offsets_min_isr") {
+        let min_isr = item.integer(1..=i16::MAX as u32);
+        coordinators::set_offsets_min_isr(&mut scenario.cluster.kafka, min_isr);
     }
     if let Some(groups) = fields.optional("groups") {
         read_groups(&groups, scenario, &mut state);
@@ -85,6 +92,23 @@ fn read_other_logs(item: &Item<'_>, scenario: &mut Scenario) {
         }
     }
     crate::extras::set_other_logs(kafka, all);
+}
+
+fn read_assignments(item: &Item<'_>, scenario: &mut Scenario) {
+    let names = coordinators::TOPICS.map(Topic::name);
+    for (key, entry) in item.entries("internal topics and their replicas, such as `__consumer_offsets: [[1], [2]]`") {
+        let Some(topic) = coordinators::TOPICS.into_iter().find(|topic| topic.name() == key.name) else {
+            entry.error(unknown("internal topic", &key.name, &names.each_ref().map(String::as_str)));
+            continue;
+        };
+        let broker = |id: &Item<'_>| id.parsed("a broker id", |text| text.parse().ok().map(BrokerId));
+        let replicas = |list: &Item<'_>| Vec::from_iter(list.list().iter().filter_map(broker));
+        let assignment = Vec::from_iter(entry.list().iter().map(replicas));
+        if let Some(why) = coordinators::misfit(scenario, topic, &assignment) {
+            entry.error(why);
+        }
+        coordinators::assign(scenario, topic, assignment);
+    }
 }
 
 fn read_groups(item: &Item<'_>, scenario: &Scenario, state: &mut StartState) {

@@ -11,6 +11,7 @@ use super::fields::{Fields, Item, unknown};
 use super::node::Value;
 use super::{clients, topics, transactions};
 use crate::cluster::{Cluster, Kafka};
+use crate::start::coordinators;
 use crate::topology::Topology;
 use crate::units;
 use crate::workload::{Bursts, ClientGroup, SessionConfig, Workload};
@@ -276,7 +277,7 @@ pub(super) fn read_topic(item: &Item<'_>, workload: &Workload) -> Option<Topic> 
     found
 }
 
-/// Rejects consumer groups whose offsets topic could never be created or written.
+/// Rejects consumer groups whose offsets topic could never be created.
 fn check_groups(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
     let groups = workload.groups();
     let brokers = &cluster.kafka.brokers;
@@ -291,12 +292,18 @@ fn check_groups(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
             ));
             return;
         }
-        if let Some(minimum) = cluster.kafka.unreachable_min_isr(factor) {
-            item.error(format!(
-                "group `{group}` could never commit: `min.insync.replicas` is {minimum}, `offsets.topic.replication.factor` {factor}"
-            ));
-            return;
-        }
+    }
+}
+
+/// Rejects consumer groups whose offsets topic could never be written. That depends on the cluster's `start`.
+pub(super) fn check_commits(item: &Item<'_>, workload: &Workload, kafka: &Kafka) {
+    let groups = workload.groups();
+    let factors = kafka.brokers.iter().map(|broker| broker.config.offsets_topic_replication_factor);
+    let (Some(group), Some(factor)) = (groups.first(), factors.min()) else { return };
+    if let Some(minimum) = coordinators::unreachable_offsets_min_isr(kafka, factor) {
+        item.error(format!(
+            "group `{group}` could never commit: `min.insync.replicas` is {minimum}, `offsets.topic.replication.factor` {factor}"
+        ));
     }
 }
 

@@ -2,7 +2,8 @@
 
 use faultline_scenario::NotSimulated;
 use faultline_scenario::scenario::Scenario;
-use faultline_types::id::{Group, HostId};
+use faultline_scenario::start::coordinators;
+use faultline_types::id::{Group, HostId, Topic};
 use faultline_types::kafka::config::{ConsumerConfig, OffsetReset, ReplicaSelector, Text};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::options::OptionValue as _;
@@ -132,7 +133,8 @@ fn join_group(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Fin
     let brokers = &scenario.cluster.kafka.brokers;
     let obstacle = brokers.iter().find_map(|broker| {
         let factor = broker.config.offsets_topic_replication_factor;
-        let min_isr = broker.config.min_insync_replicas;
+        let own = coordinators::own_min_isr(&scenario.cluster.kafka, Topic::CONSUMER_OFFSETS);
+        let min_isr = own.unwrap_or(broker.config.min_insync_replicas);
         let why = match factor {
             _ if factor as usize > brokers.len() => format!("exceeds the number of brokers ({})", brokers.len()),
             _ if factor < min_isr && !scenario.cluster.kafka.has_strict_min_isr() => {

@@ -7,8 +7,8 @@ use faultline_scenario::cluster::Kafka;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::placement::UNKNOWN_CONSTRAINTS;
 use faultline_scenario::scenario::Scenario;
-use faultline_scenario::start;
 use faultline_scenario::start::logs::{self, Estimate};
+use faultline_scenario::start::{self, coordinators};
 use faultline_scenario::workload::TopicSpec;
 use faultline_types::id::{BrokerId, Topic};
 use faultline_types::kafka::constraints::Constraints;
@@ -74,12 +74,14 @@ pub(super) fn apply(
     let mut lines = Vec::from_iter(adopt_internal(&internal, scenario, findings));
     if own.is_empty() {
         findings.assume(start, "all topics are internal, so the workload keeps its own");
+        adopt_placement(&internal, scenario);
         return lines;
     }
     let limit = answers.max_partitions.unwrap_or(DEFAULT_MAX_PARTITIONS);
     lines.splice(0..0, set_workload(&own, scenario, limit, label, start, findings));
+    adopt_placement(&internal, scenario);
     logs::preserve(scenario, &logs::active_segments(scenario, census, Estimate::Even));
-    start::coordinators::adopt_sizes(scenario, census);
+    coordinators::adopt_sizes(scenario, census);
     lines
 }
 
@@ -187,15 +189,16 @@ fn adopt_size(
     let sites = brokers::sites(scenario);
     let factor = u32::from(runnable_factor(topic, &sites));
     let kafka = &mut scenario.cluster.kafka;
+    let mut changed = kafka.clone();
+    let own = topic.properties.get(MIN_ISR).and_then(|value| value.parse().ok());
     let mut sizes = vec![("num.partitions", partitions), ("replication.factor", factor)];
     let is_writable = if id == Topic::TRANSACTION_STATE {
-        let own = topic.properties.get(MIN_ISR).and_then(|value| value.parse().ok());
         sizes.extend(own.map(|min_isr| ("min.isr", min_isr)));
         own.unwrap_or(kafka.brokers[0].config.transaction_state_log_min_isr) <= factor
     } else {
-        kafka.unreachable_min_isr(factor).is_none()
+        coordinators::set_offsets_min_isr(&mut changed, own);
+        coordinators::unreachable_offsets_min_isr(&changed, factor).is_none()
     };
-    let mut changed = kafka.clone();
     let is_valid = changed.brokers.iter_mut().all(|broker| {
         sizes.iter().all(|(name, size)| broker.config.set(&format!("{prefix}.{name}"), &size.to_string()).is_ok())
     });
@@ -209,12 +212,26 @@ fn adopt_size(
         findings.assume(declared.place(), format!("{size}; overriding the brokers' `{prefix}.*`"));
         *kafka = changed;
     }
+}
 
-    // With three replicas, the loss of any one broker moves a coordinator wherever the partitions are.
-    if !topic.placement.is_empty() && factor < 3 && (factor as usize) < sites.len() {
-        let name = &topic.name;
-        let advice = "a fault of a named broker may miss the real coordinator. Use `coordinator-of`, or `sim audit`";
-        findings.warn(declared.place(), format!("a run places `{name}` afresh, so {advice}"));
+/// Gives Kafka's own topics their listed replicas, leaders and ISRs. A topic whose size a run does not take has none.
+fn adopt_placement(internal: &[Described<'_>], scenario: &mut Scenario) {
+    let sites = brokers::sites(scenario);
+    for id in coordinators::TOPICS {
+        let Some(&(declared, topic)) = internal.iter().find(|(topic, _)| topic.name == id.name()) else { continue };
+        let spec = spec((declared, topic), &sites);
+        let mut states = state::of_topic(topic, &spec, &sites);
+        if !coordinators::assign(scenario, id, spec.assignment) {
+            continue;
+        }
+
+        // Only a huge partition's size matters, which `adopt_sizes` gives it.
+        for state in states.values_mut() {
+            state.size = 0;
+        }
+        let mut state = start::clear(scenario).unwrap_or_default();
+        state.partitions.insert(topic.name.clone(), states);
+        start::set(scenario, state);
     }
 }
 

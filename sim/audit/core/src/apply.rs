@@ -7,16 +7,18 @@ use faultline_scenario::bootstrap;
 use faultline_scenario::census::{CensusPartition, CensusTopic};
 use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_scenario::placement::UNKNOWN_CONSTRAINTS;
+use faultline_scenario::start::coordinators;
 use faultline_scenario::topology::SiteId;
 use faultline_scenario::workload::TopicSpec;
 use faultline_types::kafka::bootstrap::BootstrapList;
 use faultline_types::kafka::constraints::Constraints;
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 
 use super::change::{ASSIGNMENT, BOOTSTRAP, Change, FACTOR, ZOOKEEPER_CONNECT};
 use super::classes::Loss;
 use super::layout::Layout;
 use super::placement::Placer;
-use super::subject::{Role, Subject};
+use super::subject::{OFFSETS, Role, Subject};
 use super::{Goal, servers};
 
 impl Subject {
@@ -145,6 +147,17 @@ impl Subject {
 
         if !topics.is_empty() {
             self.scenario.workload.set_topics(topics);
+        }
+
+        for topic in coordinators::TOPICS {
+            let Some(real) = real.get(topic.name().as_str()).filter(|real| !real.placement.is_empty()) else {
+                continue;
+            };
+            let assignment = real.placement.iter().map(|partition| partition.replicas.clone()).collect();
+            coordinators::assign(&mut self.scenario, topic, assignment);
+        }
+        if let Some(min_isr) = real.get(OFFSETS).and_then(|real| real.properties.get(MIN_ISR)?.parse().ok()) {
+            coordinators::set_offsets_min_isr(&mut self.scenario.cluster.kafka, Some(min_isr));
         }
     }
 }

@@ -60,7 +60,6 @@ final class Fixes extends Weaknesses {
             createOffsetsOnOneBroker();
           },
           this::commitWithoutCoordinator,
-          // A run places the offsets topic itself, so its coordinator need not be broker 1.
           OF_PRODUCER + " " + CONSUMER + " --fault 'kill coordinator-of " + GROUP + "'"
               + " --max-read-outage " + SPAN,
           new PrintedFix.Row("Run", "kafka-reassign-partitions.sh")),

@@ -123,9 +123,9 @@ impl ReplicaManager {
 
     /// Gives a new log its backlog: the stated one during the warm-up, and afterwards the partition's size.
     pub(super) fn note_new_log(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, topic_id: TopicId) {
-        let preset = self.shared.config.preset.partition(id).filter(|_| has_stated_log(id, topic_id));
+        let preset = self.shared.config.preset.partition(id).filter(|_| topic_id.is_first());
         let backlog = preset.and_then(|preset| match self.backlogs.has_begun {
-            true => (preset.size > 0).then_some(Backlog::Bytes(preset.size)),
+            true => (preset.size > 0 && has_stated_log(id, topic_id)).then_some(Backlog::Bytes(preset.size)),
             false => preset.behind.get(&self.shared.broker).copied(),
         });
         self.backlogs.set(ctx, id, backlog);

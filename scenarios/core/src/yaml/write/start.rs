@@ -1,7 +1,7 @@
 //! Prints the `start` section.
 
 use faultline_types::id::BrokerId;
-use faultline_types::kafka::start::PartitionStart;
+use faultline_types::kafka::start::{InternalTopics, PartitionStart};
 
 use super::{Text, inline, scalar};
 use crate::scenario::Scenario;
@@ -12,7 +12,9 @@ use crate::units::{show_rate_of_bytes, show_size};
 pub(super) fn start(out: &mut Text, scenario: &Scenario) {
     let recovery_rate = crate::extras::recovery_rate(&scenario.cluster.kafka);
     let other_logs = crate::extras::other_logs(&scenario.cluster.kafka);
-    if start::of(scenario).is_none() && recovery_rate.is_none() && other_logs.is_empty() {
+    let internal = start::coordinators::fitted(scenario);
+    let has_extras = recovery_rate.is_some() || !other_logs.is_empty() || internal != InternalTopics::default();
+    if start::of(scenario).is_none() && !has_extras {
         return;
     }
     let state = start::fitted(scenario, start::of(scenario).cloned().unwrap_or_default());
@@ -35,6 +37,15 @@ pub(super) fn start(out: &mut Text, scenario: &Scenario) {
                 out.field(id.to_string(), start::logs::show(*logs));
             }
         });
+        out.map("assignments", |out| {
+            for (topic, assignment) in &internal.assignments {
+                let lists = Vec::from_iter(assignment.iter().map(|replicas| list(replicas)));
+                out.field(topic.name(), format!("[{}]", lists.join(", ")));
+            }
+        });
+        if let Some(min_isr) = internal.offsets_min_isr {
+            out.field("offsets_min_isr", min_isr.to_string());
+        }
         out.map("groups", |out| {
             for (name, group) in &state.groups {
                 out.field(
@@ -53,8 +64,11 @@ pub(super) fn start(out: &mut Text, scenario: &Scenario) {
     });
 }
 
+fn list(ids: &[BrokerId]) -> String {
+    format!("[{}]", Vec::from_iter(ids.iter().map(ToString::to_string)).join(", "))
+}
+
 fn partition(state: &PartitionStart) -> String {
-    let list = |ids: &[BrokerId]| format!("[{}]", Vec::from_iter(ids.iter().map(ToString::to_string)).join(", "));
     let mut fields = Vec::new();
     fields.extend(state.leader.map(|id| ("leader", id.to_string())));
     fields.extend(state.isr.as_deref().map(|isr| ("isr", list(isr))));

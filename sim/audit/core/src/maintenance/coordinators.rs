@@ -147,7 +147,7 @@ pub fn are_placed(census: &Census) -> bool {
     census.topics.iter().any(|topic| is_their_topic(&topic.name) && !topic.placement.is_empty())
 }
 
-/// Returns a scenario whose coordinators load nothing. A run places their partitions itself, so its loads would not be
+/// Returns a scenario whose coordinators load nothing. A sample places their partitions itself, so its loads would not be
 /// the cluster's.
 pub fn without_loads(scenario: &Scenario) -> Cow<'_, Scenario> {
     let has_sizes = start::of(scenario).is_some_and(|state| state.partitions.keys().any(|name| is_their_topic(name)));

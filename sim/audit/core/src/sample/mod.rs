@@ -117,6 +117,8 @@ impl Sample {
 
     /// Gives the topics that the brokers create the replication factor and min ISR of the real ones.
     fn configure_coordinators(&mut self, subject: &Subject) {
+        // Stand-ins have the real replicas.
+        start::coordinators::clear(&mut self.scenario);
         let layout = Layout::of(&self.scenario);
         let kafka = &mut self.scenario.cluster.kafka;
         let count = kafka.initial_brokers().count() as u32;

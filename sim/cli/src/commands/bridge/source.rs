@@ -45,10 +45,12 @@ impl Source {
             return Self::of_replay(file, hosts);
         }
         let mut scenario = set.apply(input::scenario(what)?, invocation)?;
-        if start::is_stated(&scenario) || start::has_sizes(&scenario) {
+        let has_topics = faultline_scenario::extras::internal_topics(&scenario.cluster.kafka).is_some();
+        if start::is_stated(&scenario) || start::has_sizes(&scenario) || has_topics {
             output::print_stderr("warning: the scenario's `start` is left out; real hosts begin as they are");
             scenario = scenario.in_each_cluster(|one| {
                 start::clear(one);
+                start::coordinators::clear(one);
                 faultline_scenario::extras::set_other_logs(&mut one.cluster.kafka, Default::default());
             });
         }

@@ -14,6 +14,7 @@ use faultline_report::recording::builds;
 use faultline_report::text::command::quoted;
 use faultline_scenario::extras::{kafka_code, set_supervision, supervision};
 use faultline_scenario::not_simulated::first_few;
+use faultline_scenario::start::coordinators;
 use faultline_scenario::supervisor::Supervision;
 use faultline_scenario::swarm::Configuration;
 use faultline_scenario::wan::CUT_AT;
@@ -238,13 +239,14 @@ fn lacks_only_timers(stored: &Spec, old: &Scenario, new: &Scenario) -> bool {
     imported_no_timers(stored) && is_same(old, without_timers(new))
 }
 
-/// Returns an import without the timers that the build of a campaign of release 0.1.5 could not read. That release
-/// stored no digests, so an equal scenario is the only proof that the files are unchanged.
+/// Returns an import without the timers and internal topics that the build of a campaign of release 0.1.5 could not
+/// read. That release stored no digests, so an equal scenario is the only proof that the files are unchanged.
 fn as_formerly_read(stored: &Spec, old: &Scenario, new: &Scenario) -> Scenario {
     if !stored.build.contains("(5401bd1") || old.cluster_ids().ne(new.cluster_ids()) {
         return new.clone();
     }
     new.in_each_cluster(|cluster| {
+        coordinators::clear(cluster);
         let Some(mut all) = supervision(&cluster.cluster.kafka).cloned() else { return };
         let former = supervision(&old.seen_from(cluster.cluster_id).cluster.kafka).cloned();
 
@@ -272,7 +274,11 @@ fn imported_no_timers(stored: &Spec) -> bool {
 }
 
 fn without_timers(scenario: &Scenario) -> Scenario {
-    scenario.in_each_cluster(|cluster| set_supervision(&mut cluster.cluster.kafka, Supervision::default()))
+    scenario.in_each_cluster(|cluster| {
+        set_supervision(&mut cluster.cluster.kafka, Supervision::default());
+        // Those builds took no replicas of internal topics either.
+        coordinators::clear(cluster);
+    })
 }
 
 /// Returns whether `old` is the same import without its `at_end`, which release 5401bd1a dropped under `--fault` and

@@ -41,6 +41,7 @@
 //!
 //! [`Observation::ControlledShutdownEnd`]: faultline_types::observation::Observation::ControlledShutdownEnd
 
+mod internal_topics;
 mod kraft;
 mod lifecycle;
 mod quorum_client;

@@ -8,6 +8,7 @@ use faultline_types::id::{ConnId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse, TopicDefinition};
 use faultline_types::time::{Instant, Span};
 
+use super::internal_topics;
 use super::lifecycle::{Lifecycle, set_timer};
 use super::{NewTopic, Parts};
 use crate::kafka::Timer as KafkaTimer;
@@ -18,7 +19,6 @@ use crate::kafka::kraft::KraftTimer;
 use crate::kafka::kraft::config::ms;
 use crate::kafka::kraft::raft::{Raft, RaftSpec};
 use crate::kafka::protocol::{ErrorCode, Origin, Request, Response};
-use crate::kafka::transaction::transaction_topic_properties;
 use crate::messages::{Ctx, Timer};
 
 /// A request to forward to the controller.
@@ -183,23 +183,27 @@ impl QuorumClient {
         topics: &[NewTopic],
         timeout: Span,
     ) {
-        let request = match *topics {
-            [(topic @ Topic::TRANSACTION_STATE, partitions, replication_factor)] if origin.is_none() => {
+        let mut request = Request::CreateTopics { topics: topics.to_vec(), timeout };
+        if let (&[(topic, partitions, replication_factor)], None) = (topics, &origin) {
+            let config = &parts.spec.config;
+            let properties = internal_topics::properties(config, topic);
+            let assignment = internal_topics::assignment(&config.internal_topics, topic);
+            if !properties.is_empty() || !assignment.is_empty() {
                 let id = TopicId::FIRST;
-                let properties = transaction_topic_properties(&parts.spec.config);
-                let definition =
-                    TopicDefinition { topic, id, partitions, replication_factor, assignment: Vec::new(), properties };
-                Request::Admin(Arc::new(AdminRequest::CreateTopics(vec![definition])))
+                let assignment = assignment.iter().map(|replicas| replicas.as_slice().into()).collect();
+                let definition = TopicDefinition { topic, id, partitions, replication_factor, assignment, properties };
+                request = Request::Admin(Arc::new(AdminRequest::CreateTopics(vec![definition])));
             }
-            _ => Request::CreateTopics { topics: topics.to_vec(), timeout },
-        };
+        }
         self.forward(ctx, parts, origin, request);
     }
 
     pub(super) fn is_creating(&self, topic: Topic) -> bool {
         self.forwarded.iter().any(|forwarded| match &forwarded.request {
             Request::CreateTopics { topics, .. } => topics.iter().any(|(requested, ..)| *requested == topic),
-            Request::Admin(_) => forwarded.origin.is_none() && topic == Topic::TRANSACTION_STATE,
+            Request::Admin(request) if forwarded.origin.is_none() => {
+                matches!(&**request, AdminRequest::CreateTopics(all) if all.iter().any(|it| it.topic == topic))
+            }
             _ => false,
         })
     }

@@ -7,17 +7,17 @@ use faultline_types::id::{BrokerId, TimerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::assignment::Assignment;
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, Resource};
 use faultline_types::kafka::start::Preset;
+use faultline_types::opaque::StoredTopics;
 use faultline_types::time::Span;
 
 use super::admin::{notification, write_config};
 use super::assignment::assign;
 use crate::kafka::Timer as KafkaTimer;
-use crate::kafka::broker::mode::NewTopic;
+use crate::kafka::broker::mode::{NewTopic, internal_topics};
 use crate::kafka::broker::{BrokerSpec, BrokerTimer};
 use crate::kafka::controller::Io;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, Origin, Response};
-use crate::kafka::transaction::transaction_topic_properties;
 use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkUser};
 use crate::kafka::znode::{self, BrokerZnode, TopicZnode};
 use crate::messages::{Ctx, Timer};
@@ -48,9 +48,10 @@ struct Creation {
     origin: Option<Origin>,
     timeout: Span,
     new_topics: Vec<NewTopicState>,
-    /// The properties of `__transaction_state`, if it is the topic.
+    /// The properties of the first topic, if it is a coordinator's and has any.
     properties: Option<Properties>,
     preset: Preset,
+    stated: StoredTopics,
     stage: Stage,
 }
 
@@ -105,9 +106,10 @@ impl TopicCreations {
         let reads = alive.iter().map(|id| Op::GetData { path: znode::broker_path(*id), watch: false }).collect();
         let stage = Stage::Racks(io.zk.submit(io.ctx, ZkUser::Broker, reads), alive);
         self.last += 1;
-        let properties = seen.contains(&Topic::TRANSACTION_STATE).then(|| transaction_topic_properties(&spec.config));
-        let preset = spec.config.preset.clone();
-        self.creations.insert(self.last, Creation { origin, timeout, new_topics, properties, preset, stage });
+        let properties =
+            Some(internal_topics::properties(&spec.config, new_topics[0].topic)).filter(|it| !it.is_empty());
+        let (preset, stated) = (spec.config.preset.clone(), spec.config.internal_topics.clone());
+        self.creations.insert(self.last, Creation { origin, timeout, new_topics, properties, preset, stated, stage });
     }
 
     /// Returns whether this broker is creating the topic.
@@ -217,8 +219,13 @@ impl Creation {
         let mut ops = Vec::new();
         for new_topic in self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None) {
             let constraints = self.preset.constraints(new_topic.topic);
-            let Some(assignment) = assign(brokers, new_topic.partitions, new_topic.factor, constraints, io.ctx.random)
-            else {
+            let stated = internal_topics::assignment(&self.stated, new_topic.topic);
+            let assignment = if stated.is_empty() {
+                assign(brokers, new_topic.partitions, new_topic.factor, constraints, io.ctx.random)
+            } else {
+                Some(stated.to_vec())
+            };
+            let Some(assignment) = assignment else {
                 new_topic.error = ErrorCode::UnknownServerError;
                 continue;
             };
@@ -228,10 +235,8 @@ impl Creation {
         }
         if !ops.is_empty() {
             if let Some(properties) = self.properties.take() {
-                ops.splice(
-                    ..0,
-                    [write_config(Resource::Topic(Topic::TRANSACTION_STATE), false, properties), notification()],
-                );
+                let topic = Resource::Topic(self.new_topics[0].topic);
+                ops.splice(..0, [write_config(topic, false, properties), notification()]);
             }
             // Kafka reads a topic's properties when it creates the log (`Partition.createLog`). The model's brokers keep
             // those of a deleted topic until the next notification.
