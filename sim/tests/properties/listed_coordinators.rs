@@ -102,7 +102,7 @@ fn a_group_loses_its_commits_exactly_if_the_listing_says_so() {
         sim.arg(format!("--fault=kill broker{victim} for {DOWN}s"));
         let report = Report::of(&sim.args(LONG_POLLS.split(' ')).args(SHORT_RECOVERY.split(' ')).output().unwrap())?;
 
-        let seconds = report.summary()["metrics"]["read_outage_ns"].as_u64().unwrap() / 1_000_000_000;
+        let seconds = report.summary()["read_outage_ns"].as_u64().unwrap() / 1_000_000_000;
         let (replicas, isr) = (&own.replicas, &own.isr);
         ensure!(
             is_blocked == (seconds > LONGEST_FAILOVER),
