@@ -211,6 +211,16 @@ impl<'a> Machines<'a> {
         }
     }
 
+    /// Adds a file that exists before any command runs.
+    pub(super) fn place(&mut self, host: &str, path: &str, text: Text) {
+        self.store(Stored { host: host.to_owned(), path: path.to_owned(), text, is_written: true });
+    }
+
+    /// Returns the configuration files of the started servers, as they were at the start.
+    pub(super) fn started(&self) -> &[Stored] {
+        &self.started
+    }
+
     /// Overwrites a file. A configuration file stays unchanged if its new contents are entirely unknown.
     pub(crate) fn write(&mut self, host: &str, path: &str, mut text: Text, by: &Origin) {
         if text.has_gap && is_configuration(path) {

@@ -4,6 +4,7 @@
 //!
 //! - `machines` models the hosts and their files, `text` one file's lines, and `paths` the names that a file may have.
 //! - `shell` runs scripts, and `modules` applies the Ansible modules that edit a file.
+//! - `start` runs the commands of a container.
 //! - `sed` and `pattern` implement `sed` and regular expressions.
 //! - `shipped` has the default files of Kafka and ZooKeeper.
 
@@ -16,6 +17,7 @@ mod pattern;
 mod sed;
 pub(super) mod shell;
 mod shipped;
+pub(super) mod start;
 #[cfg(test)]
 mod tests;
 mod text;

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 pub(crate) use self::words::open;
+use super::start::{Handover, Launch};
 use super::{Machines, Origin, Text, paths};
 pub(crate) use faultline_shell::glob::matches as fits;
 use faultline_shell::lex::{self, Part, READS};
@@ -38,22 +39,48 @@ struct Shell<'a, 'm> {
     /// Standard output of the current commands.
     out: Text,
     depth: usize,
+    /// The container in which the script runs, if any.
+    launch: Option<&'a Launch<'a>>,
+    /// The names of the exported variables, each with the line that exported it.
+    exported: BTreeMap<String, Origin>,
+    handover: Option<Handover>,
 }
 
 /// Evaluates a script that runs on `host` and starts at `origin`.
 pub(crate) fn follow(machines: &mut Machines<'_>, host: &str, script: &str, origin: &Origin) {
-    let mut shell = Shell {
-        machines,
-        host: host.to_owned(),
-        dir: String::new(),
-        origin: origin.clone(),
-        state: State::default(),
-        functions: BTreeMap::new(),
-        lines: None,
-        out: Text::default(),
-        depth: 0,
-    };
+    Shell::new(machines, host, origin).script(script.trim_start_matches('\u{feff}'), origin, &mut Text::default());
+}
+
+/// Evaluates a script of a container.
+pub(super) fn launch(machines: &mut Machines<'_>, launch: &Launch<'_>, script: &str, origin: &Origin) -> Option<Handover> {
+    let mut shell = Shell::new(machines, "", origin);
+    shell.launch = Some(launch);
+    launch.dir.clone_into(&mut shell.dir);
+    for variable in launch.environment {
+        shell.state.variables.set_external(&variable.name, variable.value.clone());
+        shell.exported.insert(variable.name.clone(), variable.origin.clone());
+    }
     shell.script(script.trim_start_matches('\u{feff}'), origin, &mut Text::default());
+    shell.handover
+}
+
+impl<'a, 'm> Shell<'a, 'm> {
+    fn new(machines: &'a mut Machines<'m>, host: &str, origin: &Origin) -> Self {
+        Self {
+            machines,
+            host: host.to_owned(),
+            dir: String::new(),
+            origin: origin.clone(),
+            state: State::default(),
+            functions: BTreeMap::new(),
+            lines: None,
+            out: Text::default(),
+            depth: 0,
+            launch: None,
+            exported: BTreeMap::new(),
+            handover: None,
+        }
+    }
 }
 
 impl Interpreter for Shell<'_, '_> {
@@ -96,7 +123,7 @@ impl Interpreter for Shell<'_, '_> {
     }
 
     fn run(&mut self, node: &Node) -> Status {
-        if !self.has_budget() {
+        if self.handover.is_some() || !self.has_budget() {
             self.state.jump = Some(Jump::Exit);
             return None;
         }
@@ -147,6 +174,9 @@ impl Interpreter for Shell<'_, '_> {
         match name {
             "0" | "BASH_SOURCE" => Some("./script".to_owned()),
             "PWD" => Some(self.working_directory()),
+            _ if self.launch.is_some_and(|launch| launch.has_unknown_variables) && faultline_shell::is_name(name) => {
+                self.state.variables.get(name).is_none().then(|| open(name))
+            }
             _ => None,
         }
     }

@@ -7,6 +7,7 @@ use faultline_shell::{
 };
 
 use super::{Shell, is_word, words};
+use crate::setup::start::{Handover, Variable};
 use crate::setup::{Text, paths};
 
 /// Wrappers that run another command, each with its options that take a value.
@@ -72,6 +73,10 @@ impl Shell<'_, '_> {
         if expanded.evaluated.is_none() || expanded.words.first().is_some_and(|name| condition::is_test(name)) {
             expanded.words.iter().for_each(|word| self.machines.detect_version(word));
         }
+        if expanded.words.first().is_some_and(|name| name == "export") {
+            let names = expanded.words[1..].iter().filter_map(|word| word.split('=').next());
+            self.exported.extend(names.map(|name| (name.to_owned(), self.origin.clone())));
+        }
         let mut printed = Text::default();
         let status = expanded.evaluated.unwrap_or_else(|| self.command(&expanded.words, input, &mut printed));
         let status = expanded.finish(self, status);
@@ -115,6 +120,16 @@ impl Shell<'_, '_> {
             // `main "$@"` passes on the script's own arguments, which are unknown.
             let known = Some(arguments.to_vec()).filter(|_| arguments != [words::open("@")]);
             return run::call(self, known, |shell| shell.deeper(&body, &origin, out));
+        }
+        let is_rest = program == words::open("@");
+        if self.launch.is_some_and(|launch| is_rest || (launch.is_entry_point)(program)) {
+            let argv = [program.to_owned()].into_iter().chain(arguments.iter().cloned()).filter(|_| !is_rest).collect();
+            let variable = |(name, origin): (&String, &crate::setup::Origin)| {
+                let value = self.state.variables.get(name)?.to_owned();
+                Some(Variable { name: name.clone(), value, origin: origin.clone() })
+            };
+            self.handover = Some(Handover { argv, environment: self.exported.iter().filter_map(variable).collect() });
+            return Some(true);
         }
         let first = arguments.first().map_or("", String::as_str);
         let printed = match paths::name(program) {
