@@ -225,6 +225,9 @@ impl Census {
 
     /// Returns the origin of a fact.
     pub fn origin(&self, fact: Fact, cluster: &Scenario) -> Origin {
+        if self.is_assumed {
+            return Origin::Assumed;
+        }
         if let Some(unread) = self.all_unread(cluster).into_iter().find(|unread| unread.affects(fact)) {
             return if self.assumes_unread { Origin::Assumed } else { Origin::Unread(unread.place) };
         }

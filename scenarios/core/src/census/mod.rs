@@ -45,6 +45,8 @@ pub struct Census {
     pub unread: Vec<Unread>,
     /// Whether the user has accepted the imported values in their place.
     pub assumes_unread: bool,
+    /// Whether only a mirror names the cluster, so that the import has chosen its servers and their settings.
+    pub is_assumed: bool,
     /// The sites whose names or hosts suggest that they fail together, by the name of their group.
     pub site_groups: BTreeMap<String, Vec<String>>,
     /// The brokers whose `controller.quorum.voters` lacks some voters, each with those that it has.

@@ -329,6 +329,7 @@ fn census() -> Json {
         ("platform", choice(crate::yaml::census::PLATFORMS.map(|(word, _)| word))),
         ("unread", list(unread)),
         ("assume_unread", yes_or_no()),
+        ("assumed", yes_or_no()),
         ("ephemeral_storage", yes_or_no()),
         ("confluent_server", yes_or_no()),
         ("controller", whole()),

@@ -55,6 +55,7 @@ pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> Vec<Census> {
         let platform = fields.optional("platform").and_then(|it| it.choice(&PLATFORMS)).unwrap_or_default();
         let [assumes_unread, has_ephemeral_storage, is_confluent_server] =
             ["assume_unread", "ephemeral_storage", "confluent_server"].map(|name| is_true(fields.optional(name)));
+        let is_assumed = is_true(fields.optional("assumed"));
         let controller = fields.optional("controller").and_then(|it| it.parsed("a node id", placement::broker));
         let migration = fields.optional("migration").map(|it| read_migration(&it)).unwrap_or_default();
         let mut list = |name| fields.optional(name).map(|it| it.list()).unwrap_or_default();
@@ -65,6 +66,7 @@ pub(super) fn read(item: &Item<'_>, scenario: &Scenario) -> Vec<Census> {
             migration,
             unread: list("unread").iter().filter_map(read_unread).collect(),
             assumes_unread,
+            is_assumed,
             has_ephemeral_storage,
             is_confluent_server,
             controller,

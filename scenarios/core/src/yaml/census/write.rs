@@ -32,6 +32,9 @@ fn lines(census: &Census, cluster: &Scenario) -> Vec<String> {
     if census.assumes_unread {
         lines.push("assume_unread: true".to_owned());
     }
+    if census.is_assumed {
+        lines.push("assumed: true".to_owned());
+    }
     if census.has_ephemeral_storage {
         lines.push("ephemeral_storage: true".to_owned());
     }
