@@ -18,5 +18,7 @@ mod one_answer;
 mod one_story;
 mod overlaps;
 mod rolls;
+#[cfg(unix)]
+mod start_scripts;
 mod true_cause;
 mod unread_timers;
