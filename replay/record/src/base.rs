@@ -32,7 +32,9 @@ pub fn parse_on(path: &Path, text: &str, cluster: &Scenario) -> Option<Result<Sc
     let text = match root.text("base") {
         Some(base) if library::find(base).is_err() => return None,
         Some(_) => text.to_owned(),
-        None => root.get("schedule").map(|_| format!("{text}\nbase: imported\n"))?,
+        None if root.get("schedule").is_none() => return None,
+        None if is_in_braces(text) => text.replacen('{', r#"{"base": "imported", "#, 1),
+        None => format!("{text}\nbase: imported\n"),
     };
     let find = |name: &str| if is_path(name) { text_of(path, name) } else { Ok(cluster.to_yaml()) };
     Some(Scenario::parse_upon(&path.display().to_string(), &text, &find))
@@ -40,11 +42,27 @@ pub fn parse_on(path: &Path, text: &str, cluster: &Scenario) -> Option<Result<Sc
 
 /// Returns the `base` of a scenario file, which is empty if it has none. Returns `None` for any other kind of text.
 pub fn of_scenario_file(text: &str) -> Option<String> {
+    if is_in_braces(text) {
+        // Other tools' JSON can be huge, and is not worth parsing without one of these keys.
+        if !text.contains("base\"") && !text.contains("topology") && !text.contains("base:") {
+            return None;
+        }
+        let root = node::documents(text).ok()?.pop()?;
+        let has = |key| root.get(key).is_some();
+        let has_cluster = has("topology") && (has("cluster") || has("clusters"));
+        return root.text("base").map(str::to_owned).or_else(|| has_cluster.then(String::new));
+    }
+
     // The lines are not parsed, so that a broken scenario gets the scenario's errors and not those of an importer.
     let value = |key: &str| text.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(':'));
     let has_cluster = value("topology").is_some() && ["cluster", "clusters"].into_iter().any(|it| value(it).is_some());
     let base = value("base").and_then(|value| value.split(" #").next());
     base.map(|name| name.trim().trim_matches(['"', '\'']).to_owned()).or_else(|| has_cluster.then(String::new))
+}
+
+/// Returns whether a text is a JSON object, or a map in YAML's flow style.
+fn is_in_braces(text: &str) -> bool {
+    text.trim_start().starts_with('{')
 }
 
 fn text_of(file: &Path, name: &str) -> Result<String, String> {

@@ -30,7 +30,7 @@ pub fn without_copy_artefacts(text: &str) -> Cow<'_, str> {
     let first = text.trim_start();
     let is_commented = first.starts_with("//") && text.lines().any(|line| line.starts_with(['{', '[']));
     if !first.starts_with("```") && !is_commented {
-        return decode_surrogate_pairs(text);
+        return Cow::Borrowed(text);
     }
     let mut fences = 0;
     let mut begun = false;
@@ -40,34 +40,7 @@ pub fn without_copy_artefacts(text: &str) -> Cow<'_, str> {
         let is_content = fences < 2 && !line.starts_with("```") && (begun || !line.starts_with("//"));
         if is_content { line } else { "" }
     });
-    let kept = kept.collect::<Vec<_>>().join("\n");
-    Cow::Owned(decode_surrogate_pairs(&kept).into_owned())
-}
-
-/// Decodes surrogate pairs. JSON writes characters beyond U+FFFF as two escapes, which YAML does not accept.
-fn decode_surrogate_pairs(text: &str) -> Cow<'_, str> {
-    let is_json = text.trim_start().starts_with(['{', '[']);
-    if !is_json || !(text.contains("\\ud") || text.contains("\\uD")) {
-        return Cow::Borrowed(text);
-    }
-    let escape = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
-    let mut whole = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some(at) = rest.find('\\') {
-        let pair = escape(&rest[at..]).zip(rest.get(at + 6..).and_then(escape));
-        let character = pair.and_then(|(high, low)| char::decode_utf16([high, low]).next()?.ok());
-        let character = character.filter(|c| u32::from(*c) > 0xffff);
-        whole.push_str(&rest[..at]);
-        // An escaped backslash does not start another escape.
-        let length = if character.is_some() { 12 } else { 1 + rest[at + 1..].chars().next().map_or(0, char::len_utf8) };
-        match character {
-            Some(character) => whole.push(character),
-            None => whole.push_str(&rest[at..at + length]),
-        }
-        rest = &rest[at + length..];
-    }
-    whole.push_str(rest);
-    Cow::Owned(whole)
+    Cow::Owned(kept.collect::<Vec<_>>().join("\n"))
 }
 
 #[test]
@@ -75,13 +48,6 @@ fn code_fences_and_leading_comments_are_removed() {
     assert_eq!(without_copy_artefacts("```yaml\na: 1\n```\nmore"), "\na: 1\n\n");
     assert_eq!(without_copy_artefacts("// today\n[1]\n// end"), "\n[1]\n// end");
     assert_eq!(without_copy_artefacts("a: 1\n```\n"), "a: 1\n```\n");
-}
-
-#[test]
-fn pairs_of_escapes_are_one_character() {
-    let text = r#"{"a": "\ud83d\udc69 \u00fc \\ud83d\udc69 \n"}"#;
-    assert_eq!(decode_surrogate_pairs(text), "{\"a\": \"\u{1f469} \\u00fc \\\\ud83d\\udc69 \\n\"}");
-    assert_eq!(decode_surrogate_pairs("echo '\\ud83d\\udc69'"), "echo '\\ud83d\\udc69'");
 }
 
 /// Substitutes template values such as `{{ .Values.latency }}`, matched by their full name or its last component.

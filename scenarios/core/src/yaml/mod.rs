@@ -12,6 +12,7 @@ mod expect;
 mod faults;
 mod fields;
 mod guests;
+mod json;
 mod mirrors;
 pub mod name;
 pub mod node;

@@ -1,4 +1,4 @@
-//! YAML as a tree of nodes with source positions. Scalars stay text; each field interprets its own.
+//! YAML or JSON as a tree of nodes with source positions. Scalars stay text; each field interprets its own.
 
 use std::borrow::Cow;
 use std::cell::Cell;
@@ -6,12 +6,21 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use saphyr_parser::{Event, Parser, Span};
 
-/// Maximum nesting depth; scenario files need six levels.
-const MAX_DEPTH: usize = 32;
-/// Maximum number of nodes in a file.
+use super::json::{self, Refusal};
+
+/// Maximum nesting depth. Firewall rules in a Terraform plan and the schemas of Kubernetes reach about 50 levels.
+pub(super) const MAX_DEPTH: usize = 128;
+/// Maximum number of nodes, including keys, in a hand-written file.
 const MAX_NODES: usize = 200_000;
-/// Maximum number of nodes in a file that lists every topic of a cluster.
-const MAX_NODES_WITH_TOPICS: usize = 4_000_000;
+/// Maximum number of nodes in generated YAML. A topic in the output of `kubectl get` has about 60.
+const MAX_YAML_NODES: usize = 4_000_000;
+/// Maximum number of nodes in generated JSON. A plan repeats each resource six times, in about 700 nodes.
+const MAX_JSON_NODES: usize = 10_000_000;
+/// Maximum number of nodes that the YAML parser may buffer.
+const MAX_LOOK_AHEAD: usize = 1_000_000;
+
+/// Number of keys up to which comparing all pairs is faster than building a set.
+const FEW_KEYS: usize = 64;
 
 /// Maximum number of repairs, such as tabs after colons. Each needs another parse of the file.
 const MAX_TABS: usize = 1_000;
@@ -125,25 +134,45 @@ impl Node {
             Value::Map(entries) => entries.iter().map(|(_, node)| node.size()).sum(),
         }
     }
+
+    /// Returns the number of levels of containers in this subtree.
+    fn depth(&self) -> usize {
+        match &self.value {
+            Value::Scalar(_) => 0,
+            Value::List(nodes) => 1 + nodes.iter().map(Self::depth).max().unwrap_or(0),
+            Value::Map(entries) => 1 + entries.iter().map(|(_, node)| node.depth()).max().unwrap_or(0),
+        }
+    }
 }
 
 /// An error that stops parsing: its position and message.
 pub(crate) type SyntaxError = (Position, String);
 
+pub(super) fn too_deep(at: Position) -> SyntaxError {
+    (at, format!("nested deeper than {MAX_DEPTH} levels"))
+}
+
+pub(super) fn too_large(at: Position, max_nodes: usize) -> SyntaxError {
+    (at, format!("more than {max_nodes} values"))
+}
+
+/// The origin of a file, which decides how large it may be.
+#[derive(Clone, Copy)]
+enum Origin {
+    HandWritten,
+    /// It may list every topic of a cluster, or every resource of an account.
+    Generated,
+}
+
 /// Parses the single document in `text`. `what` names its content for error messages, such as `scenario`.
 pub(super) fn read(text: &str, what: &str) -> Result<Node, SyntaxError> {
-    only_document(build(text, MAX_NODES)?, what)
+    only_document(build(text, Origin::HandWritten)?, what)
 }
 
 /// Like [`read`], for a scenario.
 pub(super) fn read_scenario(text: &str) -> Result<Node, SyntaxError> {
-    let has_census = text.lines().any(|line| line.starts_with("census:"));
-    only_document(build(text, if has_census { limit_with_topics(text) } else { MAX_NODES })?, "scenario")
-}
-
-/// Returns a limit that grows with the text, so that the aliases of a small file still cannot fill the memory.
-fn limit_with_topics(text: &str) -> usize {
-    (text.len() / 2).clamp(MAX_NODES, MAX_NODES_WITH_TOPICS)
+    let has_census = text.lines().any(|line| line.starts_with("census:")) || text.contains("\"census\"");
+    only_document(build(text, if has_census { Origin::Generated } else { Origin::HandWritten })?, "scenario")
 }
 
 fn only_document(Builder { documents, second, .. }: Builder, what: &str) -> Result<Node, SyntaxError> {
@@ -156,16 +185,7 @@ fn only_document(Builder { documents, second, .. }: Builder, what: &str) -> Resu
 
 /// Parses all documents in another tool's file. For duplicate keys the last one wins, as in the tools that allow them.
 pub fn documents(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    documents_up_to(text, MAX_NODES)
-}
-
-/// Like [`documents`], for a file with one resource per topic.
-pub fn documents_of_topics(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    documents_up_to(text, limit_with_topics(text))
-}
-
-fn documents_up_to(text: &str, max_nodes: usize) -> Result<Vec<Node>, SyntaxError> {
-    let mut documents = build(text, max_nodes)?.documents;
+    let mut documents = build(text, Origin::Generated)?.documents;
     documents.iter_mut().for_each(keep_last_keys);
     Ok(documents)
 }
@@ -175,10 +195,14 @@ fn keep_last_keys(node: &mut Node) {
         Value::Scalar(_) => {}
         Value::List(items) => items.iter_mut().for_each(keep_last_keys),
         Value::Map(entries) => {
-            let mut seen = BTreeSet::new();
-            entries.reverse();
-            entries.retain(|(key, _)| seen.insert(key.name.clone()));
-            entries.reverse();
+            // Duplicates are rare, so keys are copied only if there is one.
+            let is_repeated = |index: usize| entries[..index].iter().any(|(key, _)| key.name == entries[index].0.name);
+            if entries.len() > FEW_KEYS || (1..entries.len()).any(is_repeated) {
+                let mut seen = BTreeSet::new();
+                entries.reverse();
+                entries.retain(|(key, _)| seen.insert(key.name.clone()));
+                entries.reverse();
+            }
             entries.iter_mut().for_each(|(_, node)| keep_last_keys(node));
         }
     }
@@ -193,46 +217,48 @@ pub(super) fn canonical(text: &str) -> &str {
     }
 }
 
-fn build(text: &str, max_nodes: usize) -> Result<Builder, SyntaxError> {
-    check_look_ahead(text, max_nodes)?;
-    build_repaired(text, max_nodes).map_err(|error| json_error(text).unwrap_or(error))
+fn build(text: &str, origin: Origin) -> Result<Builder, SyntaxError> {
+    let (max_json, max_yaml) = match origin {
+        Origin::HandWritten => (MAX_NODES, MAX_NODES),
+        // The limit grows with the text, so that the aliases of a small file still cannot fill the memory.
+        Origin::Generated => (MAX_JSON_NODES, (text.len() / 2).clamp(MAX_NODES, MAX_YAML_NODES)),
+    };
+    let json_error = match json::documents(text, max_json) {
+        Ok(documents) => {
+            return Ok(Builder { second: documents.get(1).map(|node| node.at), documents, ..Builder::default() });
+        }
+        Err(Refusal::Final(error)) => return Err(error),
+        Err(Refusal::MaybeYaml(error)) => error,
+    };
+
+    let built = check_look_ahead(text, max_yaml).and_then(|()| build_repaired(text, max_yaml));
+    built.map_err(|error| json_error.unwrap_or(error))
 }
 
 /// Rejects a `{...}` or `[...]` with too many values. The parser buffers all its tokens before the first event, in case
 /// it is a key, and that takes a hundred times the size of the text.
 fn check_look_ahead(text: &str, max_nodes: usize) -> Result<(), SyntaxError> {
     let starts_value = |c: char| matches!(c, ',' | ':' | '[' | '{');
-    if text.matches(starts_value).nth(max_nodes).is_none() {
+    let max_ahead = max_nodes.min(MAX_LOOK_AHEAD);
+    if text.matches(starts_value).nth(max_ahead).is_none() {
         return Ok(());
     }
     let (ahead, line) = (Cell::new(0), Cell::new(1));
     let characters = text.chars().take_while(|c| {
         ahead.set(ahead.get() + usize::from(starts_value(*c)));
         line.set(line.get() + usize::from(*c == '\n'));
-        ahead.get() <= max_nodes
+        ahead.get() <= max_ahead
     });
     // A node has at most two events, and a document two more, so the builder stops within this many.
     for event in Parser::new_from_iter(characters).take(4 * max_nodes) {
-        if ahead.take() > max_nodes {
-            return Err((Position { line: line.get(), column: 1 }, format!("more than {max_nodes} values")));
+        if ahead.take() > max_ahead {
+            return Err(too_large(Position { line: line.get(), column: 1 }, max_ahead));
         }
         if event.is_err() {
             break;
         }
     }
     Ok(())
-}
-
-/// Returns the syntax error of a text that is written as JSON, which shows in its first key being quoted.
-fn json_error(text: &str) -> Option<SyntaxError> {
-    let inside = text.trim_start().strip_prefix(['{', '['])?;
-    if !inside.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, '{' | '[')).starts_with('"') {
-        return None;
-    }
-    let error = serde_json::from_str::<serde::de::IgnoredAny>(text).err()?;
-    let (line, column) = (error.line(), error.column());
-    let message = error.to_string().replace(&format!(" at line {line} column {column}"), "");
-    Some((Position { line, column: column.max(1) }, format!("not valid JSON: {message}")))
 }
 
 fn build_repaired(text: &str, max_nodes: usize) -> Result<Builder, SyntaxError> {
@@ -340,6 +366,9 @@ impl Builder {
                 };
                 // Nested aliases grow exponentially, so copies count towards the limit.
                 self.nodes += node.size();
+                if self.open.len() + node.depth() > MAX_DEPTH {
+                    return Err(too_deep(at));
+                }
                 self.place(Node { at, ..node })
             }
             Event::DocumentStart(_) if !self.documents.is_empty() => {
@@ -354,7 +383,7 @@ impl Builder {
 
     fn open(&mut self, at: Position, anchor: usize, items: Items) -> Result<(), SyntaxError> {
         if self.open.len() >= MAX_DEPTH {
-            return Err((at, format!("nested deeper than {MAX_DEPTH} levels")));
+            return Err(too_deep(at));
         }
         self.open.push(Open { at, anchor, items });
         Ok(())
@@ -371,6 +400,10 @@ impl Builder {
 
     fn finish(&mut self, node: Node, anchor: usize) -> Result<(), SyntaxError> {
         if anchor > 0 {
+            // Each of many nested anchors copies everything below it. Only the outermost copy is free.
+            if self.open.iter().any(|open| open.anchor > 0) {
+                self.nodes += node.size();
+            }
             self.anchors.insert(anchor, node.clone());
         }
         self.place(node)
@@ -379,7 +412,7 @@ impl Builder {
     fn place(&mut self, node: Node) -> Result<(), SyntaxError> {
         self.nodes += 1;
         if self.nodes > self.max_nodes {
-            return Err((node.at, format!("more than {} values", self.max_nodes)));
+            return Err(too_large(node.at, self.max_nodes));
         }
         let Some(open) = self.open.last_mut() else {
             self.documents.push(node);
@@ -400,10 +433,15 @@ impl Builder {
 /// Applies merge keys: `<<: *defaults` adds the entries of one or more maps, unless the key is already present.
 fn merge(entries: Vec<(Key, Node)>) -> Vec<(Key, Node)> {
     let (merged, mut own): (Vec<_>, Vec<_>) = entries.into_iter().partition(|(key, _)| key.name == "<<");
+    if merged.is_empty() {
+        return own;
+    }
+
+    let mut names: BTreeSet<String> = own.iter().map(|(key, _)| key.name.clone()).collect();
     for (_, node) in merged {
         let maps = if let Value::List(maps) = node.value { maps } else { vec![node] };
         for (key, node) in maps.iter().flat_map(Node::entries) {
-            if !own.iter().any(|(other, _)| other.name == key.name) {
+            if names.insert(key.name.clone()) {
                 own.push((key.clone(), node.clone()));
             }
         }

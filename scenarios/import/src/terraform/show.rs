@@ -35,7 +35,7 @@ struct Resource {
 
 /// Returns the resources that concern Kafka, in the order of the text. Those of a plan are as it would leave them.
 fn resources(text: &str) -> Result<Vec<Resource>, (Position, String)> {
-    let documents = node::documents_of_topics(text)?;
+    let documents = node::documents(text)?;
     let roots = documents
         .iter()
         .filter_map(|document| document.get("planned_values").or(document.get("values"))?.get("root_module"));
