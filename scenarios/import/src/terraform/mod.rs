@@ -1,23 +1,30 @@
 //! Evaluates Terraform files, using only literal values, local values and variables.
 //!
 //! [`msk`] is the entry point, and builds clusters from the evaluated resources. [`modules`] loads local modules, and
-//! [`show`] restates the output of `terraform show -json` in HCL.
+//! [`show`] restates the output of `terraform show -json` in HCL. [`dependencies`] follows what cannot be evaluated.
+//! [`owner`] matches topics to clusters, and [`topics`] reads those of `.tf` files.
 
+mod dependencies;
 mod modules;
 pub(crate) mod msk;
+pub(crate) mod owner;
 pub(crate) mod show;
+mod topics;
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use faultline_scenario::yaml::node::{Key, Node, Position, Value};
 use hcl_edit::expr::{Expression, ObjectKey, TraversalOperator};
 use hcl_edit::structure::{Block, Body, Structure};
 use hcl_edit::template::Element;
-use hcl_edit::visit::{Visit, visit_expr};
 use hcl_edit::{Decorated, Span};
 
 use super::{Beside, Findings, Place};
 use crate::compose::project::{normal, sibling_path};
+
+const CLUSTER: &str = "aws_msk_cluster";
+const CONFIGURATION: &str = "aws_msk_configuration";
 
 /// Maximum file size in bytes.
 const MAX_FILE: usize = 2 << 20;
@@ -40,14 +47,17 @@ pub(super) struct File {
     /// Offset of each line.
     lines: Vec<usize>,
     body: Body,
+    /// The clusters of a state or a plan, by their label.
+    clusters: BTreeMap<String, owner::Identity>,
+    has_topics: bool,
 }
 
 impl File {
     /// Parses a file, or reports why that fails.
     pub(super) fn parse(name: &str, text: &str, findings: &mut Findings) -> Option<Self> {
         if show::is_its(text) {
-            let show::Code { text, lines } = show::code(name, text, findings)?;
-            return Some(Self { lines, ..Self::parse(name, &text, findings)? });
+            let show::Code { text, lines, clusters, has_topics } = show::code(name, text, findings)?;
+            return Some(Self { lines, clusters, has_topics, ..Self::parse(name, &text, findings)? });
         }
         if text.len() > MAX_FILE {
             let message = format!("the file has {} bytes; the limit for a Terraform file is {MAX_FILE}", text.len());
@@ -68,7 +78,9 @@ impl File {
         };
 
         let lines = [0].into_iter().chain(text.match_indices('\n').map(|(offset, _)| offset + 1)).collect();
-        Some(Self { name: name.to_owned(), body, text, lines })
+        let file = Self { name: name.to_owned(), body, text, lines, clusters: BTreeMap::new(), has_topics: false };
+        let has_topics = file.resources().any(|(kind, ..)| msk::is_topic(kind));
+        Some(Self { has_topics, ..file })
     }
 
     /// Returns the resources with their type and name.
@@ -86,18 +98,10 @@ impl File {
             .filter_map(|block| Some((block.body.get_attribute("source")?.value.as_str()?, block)))
     }
 
-    /// Returns whether any expression of the file, at any depth, satisfies `test`.
-    pub(super) fn has_expression(&self, test: fn(&Expression) -> bool) -> bool {
-        struct Search(fn(&Expression) -> bool, bool);
-        impl Visit for Search {
-            fn visit_expr(&mut self, expression: &Expression) {
-                self.1 |= self.0(expression);
-                visit_expr(self, expression);
-            }
-        }
-        let mut search = Search(test, false);
-        search.visit_body(&self.body);
-        search.1
+    /// Returns the first and the last line of a block.
+    fn lines_of(&self, block: &Block) -> RangeInclusive<usize> {
+        let end = block.span().map_or(0, |span| span.end.saturating_sub(1));
+        self.place(block).line..=self.lines.partition_point(|start| *start <= end)
     }
 
     /// Returns the place at which an item begins.

@@ -9,10 +9,14 @@ use hcl_edit::expr::Expression;
 use hcl_edit::structure::Block;
 
 use super::modules::{self, Modules, directory};
-use super::{File, Instance, Module};
+use super::owner::{Identity, Owner};
+use super::show::UNKNOWN;
+use super::topics::{self, Topic};
+use super::{CLUSTER, CONFIGURATION, File, Instance, Module};
 use crate::assemble::managed::{self, Member, Server};
 use crate::assemble::separate::Group;
 use crate::assemble::several;
+use crate::census::statements::Setting;
 use crate::kubernetes::fields::Fields;
 use crate::kubernetes::resources;
 use crate::kubernetes::scheduling::{Basis, Site};
@@ -20,11 +24,9 @@ use crate::place::zones;
 use crate::properties::release::Named;
 use crate::properties::source::{Source, has_placeholder};
 use crate::properties::{self, Property};
-use crate::remarks::findings::Hidden;
+use crate::remarks::findings::{Hidden, NoteKind};
 use crate::{Answers, Beside, Findings, Place, Sites};
 
-const CLUSTER: &str = "aws_msk_cluster";
-const CONFIGURATION: &str = "aws_msk_configuration";
 /// Controllers or ZooKeeper servers that AWS runs for a cluster.
 const VOTERS: usize = 3;
 /// Maximum number of properties in a configuration. Kafka has about 300 broker properties.
@@ -58,17 +60,26 @@ pub(crate) fn read(
 
     // A module gets its values from its caller, even if its files are named too.
     let roots: BTreeSet<String> = files.iter().map(directory).filter(|path| !modules.contains_key(path)).collect();
-    let mut reader =
-        Reader { modules: &modules, read_file, answers, instances: 0, has_few_zones: false, groups: Vec::new() };
+    let has_topics = files.iter().chain(modules.values().flatten()).any(|file| file.has_topics);
+    let mut reader = Reader {
+        modules: &modules,
+        read_file,
+        answers,
+        instances: 0,
+        scopes: 0,
+        has_topics,
+        groups: Vec::new(),
+        topics: Vec::new(),
+    };
     for path in roots {
         let own: Vec<&File> = files.iter().filter(|file| directory(file) == path).collect();
         let [fixed, automatic, others] = ["terraform.tfvars", "*.auto.tfvars", "*.tf"]
             .map(|pattern| modules::matching(&format!("{path}{pattern}"), &own, read_file, findings));
         let all = fixed.iter().chain(&automatic).chain(&values).chain(own.iter().copied()).chain(&others);
         let all: Vec<&File> = all.collect();
-        reader.has_few_zones = all.iter().copied().chain(modules.values().flatten()).any(selects_few_zones);
-        reader.module(&own, Module::new(all, None, read_file), findings);
+        reader.module(&own, Module::new(all, None, read_file), BTreeSet::new(), findings);
     }
+    topics::distribute(reader.topics, &mut reader.groups, findings);
 
     if reader.groups.is_empty() && findings.errors.is_empty() {
         let message =
@@ -92,25 +103,47 @@ fn is_related(name: &str) -> bool {
     name.contains("msk") || name.contains("kafka")
 }
 
+pub(super) fn is_topic(kind: &str) -> bool {
+    is_related(kind) && kind.ends_with("_topic")
+}
+
 fn has_related(file: &File) -> bool {
     file.resources().any(|(kind, ..)| is_related(kind)) || file.modules().any(|(source, _)| is_related(source))
 }
 
-/// Returns whether a file lists fewer than three distinct zones, or takes two items of a list. Computed subnets may then
-/// not be in three zones.
-fn selects_few_zones(file: &File) -> bool {
-    file.has_expression(|expression| match expression {
-        Expression::Array(items) => {
-            let names: Option<BTreeSet<&str>> = items.iter().map(Expression::as_str).collect();
-            let names = names.unwrap_or_default();
-            items.len() > 1 && (1..3).contains(&names.len()) && names.iter().all(|name| zones::region(name).is_some())
-        }
-        Expression::FuncCall(call) if call.name.name.as_str() == "slice" => {
-            let bound = |index| call.args.get(index)?.as_number()?.as_u64();
-            bound(1).zip(bound(2)).is_some_and(|(start, end)| end.saturating_sub(start) == 2)
-        }
-        _ => false,
-    })
+/// Returns whether an expression lists fewer than three distinct zones.
+fn lists_few_zones(expression: &Expression) -> bool {
+    let Expression::Array(items) = expression else { return false };
+    let names: Option<BTreeSet<&str>> = items.iter().map(Expression::as_str).collect();
+    let names = names.unwrap_or_default();
+    items.len() > 1 && (1..3).contains(&names.len()) && names.iter().all(|name| zones::region(name).is_some())
+}
+
+/// Returns whether an expression lists fewer than three distinct zones, or takes two items of a list.
+fn selects_few_zones(expression: &Expression) -> bool {
+    let Some(call) = expression.as_func_call().filter(|call| call.name.name.as_str() == "slice") else {
+        return lists_few_zones(expression);
+    };
+    let bound = |index| call.args.get(index)?.as_number()?.as_u64();
+    bound(1).zip(bound(2)).is_some_and(|(start, end)| end.saturating_sub(start) == 2)
+}
+
+/// One instance of a module.
+struct Scope {
+    /// Start of the addresses of its clusters.
+    prefix: String,
+    /// The variables that its caller computes from fewer than three zones.
+    with_few_zones: BTreeSet<String>,
+}
+
+impl Scope {
+    /// Returns whether a value of `block` is computed from fewer than three zones. Subnets may then not be in three.
+    fn has_few_zones(&self, block: &Block, value: &Expression, module: &Module<'_>) -> bool {
+        let found = module.dependencies(block, value, selects_few_zones);
+        let is_passed = found.names.iter().any(|(kind, name)| kind == "var" && self.with_few_zones.contains(name));
+        // The part that the files lack may be the user of a list that nothing else uses.
+        found.is_found || is_passed || found.is_incomplete && module.has_unused(lists_few_zones)
+    }
 }
 
 /// Collects the clusters of a configuration.
@@ -120,27 +153,42 @@ struct Reader<'r> {
     answers: &'r Answers,
     /// Number of instances so far.
     instances: usize,
-    /// Whether a file of the configuration selects fewer than three zones.
-    has_few_zones: bool,
+    /// Number of module instances so far.
+    scopes: usize,
+    has_topics: bool,
     groups: Vec<Group>,
+    topics: Vec<Topic>,
 }
 
 impl Reader<'_> {
-    /// Imports the resources and module calls in `files`.
-    fn module<'a>(&mut self, files: &[&'a File], mut module: Module<'a>, findings: &mut Findings) {
+    /// Imports the resources and module calls in `files`. See [`Scope::with_few_zones`].
+    fn module<'a>(
+        &mut self,
+        files: &[&'a File],
+        mut module: Module<'a>,
+        with_few_zones: BTreeSet<String>,
+        findings: &mut Findings,
+    ) {
+        self.scopes += 1;
+        let scope = &Scope { prefix: format!("{}.", self.scopes), with_few_zones };
+        let mentioned = module.mentioned();
         for file in files {
             for (kind, label, block) in file.resources().filter(|(kind, ..)| is_related(kind)) {
                 let (place, address) = (file.place(block), format!("`{kind}.{label}`"));
                 if kind == CLUSTER {
-                    self.clusters(file, label, block, &mut module, findings);
-                } else if kind.ends_with("_topic") {
+                    self.clusters(file, label, block, &mut module, scope, findings);
+                } else if is_topic(kind) {
                     resources::report_topic(place, kind, &address, &module.block(file, block), findings);
+                    self.topics.push(Topic::read(file, block, &address, &scope.prefix, &mut module));
                 } else if kind != CONFIGURATION {
                     findings.not_imported(place, address);
+                } else if !mentioned.contains(&(kind.to_owned(), label.to_owned())) {
+                    findings.not_imported(place, format_args!("{address}: nothing refers to it"));
+                    findings.note(NoteKind::Apart { last_line: *file.lines_of(block).end() }, place, String::new());
                 }
             }
             for (source, block) in file.modules() {
-                self.call(file, source, block, &mut module, findings);
+                self.call(file, source, block, &mut module, scope, findings);
             }
         }
         module.finish(findings);
@@ -153,6 +201,7 @@ impl Reader<'_> {
         source: &str,
         block: &'a Block,
         caller: &mut Module<'a>,
+        scope: &Scope,
         findings: &mut Findings,
     ) {
         let Some(path) = modules::called(file, source) else {
@@ -172,9 +221,13 @@ impl Reader<'_> {
             // Other resources are only reported, and a module may have an instance for each of many topics.
             vec![Instance::default()]
         };
+
+        let arguments = block.body.attributes().filter(|argument| scope.has_few_zones(block, &argument.value, caller));
+        let with_few_zones = BTreeSet::from_iter(arguments.map(|argument| argument.key.as_str().to_owned()));
         for instance in instances {
             let call = caller.within(instance, |caller| caller.block(file, block));
-            self.module(&files, Module::new(files.clone(), Some(call), self.read_file), findings);
+            let module = Module::new(files.clone(), Some(call), self.read_file);
+            self.module(&files, module, with_few_zones.clone(), findings);
         }
     }
 
@@ -185,12 +238,19 @@ impl Reader<'_> {
         label: &str,
         block: &'a Block,
         module: &mut Module<'a>,
+        scope: &Scope,
         findings: &mut Findings,
     ) {
+        let group = block.body.get_blocks("broker_node_group_info").next();
+        let subnets = group.and_then(|group| group.body.get_attribute("client_subnets"));
+        let has_few_zones = subnets.is_some_and(|subnets| scope.has_few_zones(block, &subnets.value, module));
+
         let address = format!("{CLUSTER}.{label}");
         let instances = self.instances(file, &address, block, module, findings);
         let are_several = instances.len() > 1;
         for instance in instances {
+            let evaluated = file.clusters.get(label).cloned();
+            let own_address = topics::address(&scope.prefix, label, instance.key.as_deref());
             let label = match &instance.key {
                 Some(key) if are_several => format!("{label}-{key}"),
                 _ => label.to_owned(),
@@ -200,15 +260,21 @@ impl Reader<'_> {
                 fields.take(node, &["count"]);
                 fields.take(node, &["for_each"]);
                 let name = fields.text(node, &["cluster_name"]).filter(|name| !has_placeholder(name));
+                let identity = evaluated.unwrap_or_else(|| Identity {
+                    address: own_address,
+                    name: name.map(str::to_owned),
+                    arn: None,
+                });
                 let name = self.unique(name.unwrap_or(&label));
-                let cluster = Cluster {
-                    place: file.place(block),
-                    node,
-                    fields,
-                    answers: self.answers,
-                    has_few_zones: self.has_few_zones,
-                };
-                self.groups.extend(cluster.read(&name, module, findings));
+                let (place, answers, has_topics) = (file.place(block), self.answers, self.has_topics);
+                let cluster = Cluster { place, node, fields, answers, has_few_zones, has_topics };
+
+                // What is unknown about one cluster says nothing about another.
+                let mut own = Findings::default();
+                own.evidence.msk = Some(Owner { identity, topics: Vec::new() });
+                let group = cluster.read(&name, module, &mut own);
+                findings.errors.append(&mut own.errors);
+                self.groups.extend(group.map(|group| Group { findings: Some(own), ..group }));
                 fields.report(&file.name, node, &address, findings);
             });
         }
@@ -261,7 +327,10 @@ struct Cluster<'a> {
     node: &'a Node,
     fields: &'a Fields,
     answers: &'a Answers,
+    /// Whether its subnets are computed from fewer than three zones.
     has_few_zones: bool,
+    /// Whether the files declare topics.
+    has_topics: bool,
 }
 
 impl Cluster<'_> {
@@ -355,6 +424,10 @@ impl Cluster<'_> {
             let text = format!("`{COUNT}` is not a literal value; using {zones}, one per zone (change with --brokers)");
             findings.assume(at(given), text);
             findings.evidence.has_assumed_brokers = self.answers.brokers.is_none();
+            if given.scalar() == Some(UNKNOWN) && self.answers.brokers.is_none() {
+                let hidden = Hidden::Facts(&[Fact::Nodes], "Give the number of brokers with --brokers N.");
+                findings.unread(at(given), hidden, format!("`{COUNT}` is known only after the plan is applied"));
+            }
             zones
         });
         if count % zones != 0 {
@@ -397,6 +470,13 @@ impl Cluster<'_> {
         // The other storage fields only set sizes.
         fields.enter(node, &["broker_node_group_info", "storage_info"]);
 
+        // Both decide the default of unclean leader election.
+        let is_open = instance == UNKNOWN || node.text("storage_mode") == Some(UNKNOWN);
+        if is_open && !is_tiered && !is_express && source.option("unclean.leader.election.enable").is_none() {
+            let problem = "`instance_type` or `storage_mode` is known only after the plan is applied";
+            findings.unread(place, Hidden::One(Setting::UncleanElection), problem);
+        }
+
         let defaults = [
             ("default.replication.factor", zones.to_string()),
             ("min.insync.replicas", (zones - 1).to_string()),
@@ -410,7 +490,7 @@ impl Cluster<'_> {
             ["default.replication.factor", "min.insync.replicas"].iter().any(|key| source.option(key).is_some());
         // MSK needs a multiple of the number of zones, so most numbers of brokers allow only one.
         let fits_both = brokers.is_multiple_of(6) || findings.evidence.has_assumed_brokers;
-        let is_open = fits_both && is_tuned && source.value("min.insync.replicas") != Some("1");
+        let is_open = fits_both && (self.has_topics || is_tuned && source.value("min.insync.replicas") != Some("1"));
         let is_contradicted = zones == 3 && self.has_few_zones;
         if findings.evidence.has_assumed_subnets && (is_open || is_contradicted) {
             let line = node
@@ -447,11 +527,17 @@ impl Cluster<'_> {
 
     /// Reads `server_properties` of the cluster's configuration. Reports why it cannot.
     fn configuration(&self, module: &mut Module<'_>, findings: &mut Findings) -> Option<Source> {
-        let info = self.fields.take(self.node, &["configuration_info"])?;
+        let generated = self.fields.take(self.node, &["dynamic configuration_info"]);
+        let info = self.fields.take(self.node, &["configuration_info"]).or(generated)?;
         let mut skip = |why: &str| {
             let place = Place { line: info.at.line, ..self.place };
             findings.unread(place, Hidden::Settings, format!("`configuration_info` cannot be read: {why}"));
         };
+        // A restated plan gives the reason.
+        if let Some(why) = info.text("unread").or(generated.map(|_| "it is a `dynamic` block")) {
+            skip(why);
+            return None;
+        }
         let Some((file, block)) = info.text("arn").and_then(|arn| module.referenced(CONFIGURATION, arn)) else {
             skip(&format!("its `arn` is not that of an `{CONFIGURATION}` in these files"));
             return None;
@@ -466,6 +552,12 @@ impl Cluster<'_> {
             skip(&format!("`server_properties` at {file}:{line} is not a literal value or a readable file"));
             return None;
         };
+
+        // The files show only the latest revision, so only a state or a plan can tell whether this is another one.
+        if let Some(revision) = info.get("revision").filter(|it| !it.scalar().is_some_and(is_latest_revision)) {
+            let text = "`revision` is not `latest_revision`; using the current `server_properties` (a plan shows the real ones)";
+            findings.assume(Place { line: revision.at.line, ..self.place }, text);
+        }
 
         let (mut properties, errors) = properties::read(&text.file, &text.text);
         if let Some(excess) = properties.get(MAX_PROPERTIES) {
@@ -488,6 +580,10 @@ impl Cluster<'_> {
         }
         Some(Source::new(&text.file, 1, properties))
     }
+}
+
+fn is_latest_revision(value: &str) -> bool {
+    value.ends_with(".latest_revision}")
 }
 
 /// Returns the zone of the `aws_subnet` that `subnet` refers to, if that is a literal.
