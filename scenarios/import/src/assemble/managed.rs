@@ -103,5 +103,5 @@ pub(crate) fn with_zookeeper(
         settings.set(&format!("server.{id}"), format!("{machine}:2888:3888"));
         settings.server_sites.extend(site.map(|site| (machine, site)));
     }
-    Group { called: None, brokers: brokers(members, &connect), ensemble: vec![settings] }
+    Group { brokers: brokers(members, &connect), ensemble: vec![settings], ..Group::default() }
 }

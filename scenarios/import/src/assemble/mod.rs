@@ -1,11 +1,13 @@
 //! Builds a cluster from the parsed configurations of its nodes.
 //!
 //! - [`several`] is the entry point. It chooses the reader for the files, and joins the clusters into one scenario.
+//! - [`apart`] splits the files of several deployments that a mirror connects.
 //! - [`separate`] groups nodes into clusters, and [`managed`] generates the properties that an operator would add.
 //! - [`import`] builds one cluster. In ZooKeeper mode, [`ensemble`] resolves `zookeeper.connect`. In KRaft mode,
 //!   [`kraft`] takes over, and [`voters`] determines the controllers.
 //! - [`scenario`] adds the default workload and faults.
 
+pub(crate) mod apart;
 mod ensemble;
 pub(crate) mod kraft;
 #[cfg(test)]

@@ -15,6 +15,12 @@ pub(crate) struct Group {
     pub(crate) called: Option<String>,
     pub(crate) brokers: Vec<Source>,
     pub(crate) ensemble: Vec<Source>,
+    /// `FILE:LINE` of the mirror's address for the cluster, if no file describes its processes.
+    pub(crate) assumed_at: Option<String>,
+    /// The index of its deployment, if several were read one by one.
+    pub(crate) deployment: Option<usize>,
+    /// The findings that concern only this cluster, if its importer tells them apart.
+    pub(crate) findings: Option<Findings>,
 }
 
 /// Disjoint sets: members of the same set have the same number.
@@ -127,7 +133,7 @@ fn connected(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool) -> 
             || ids_clash(&brokers, &own)
     };
     if numbers.len() < 2 || lists.iter().any(Vec::is_empty) || !is_sure() {
-        return vec![Group { called: None, brokers, ensemble }];
+        return vec![Group { brokers, ensemble, ..Group::default() }];
     }
 
     let mut groups = vec![Group::default(); numbers.len()];
@@ -251,7 +257,7 @@ fn distinguishing_word(all: &[Vec<String>], index: usize) -> Option<String> {
 }
 
 /// Splits a name into lower-case words.
-fn words(text: &str) -> Vec<String> {
+pub(crate) fn words(text: &str) -> Vec<String> {
     let mut apart = String::new();
     for c in text.chars() {
         // `srcKafka1` is two words.

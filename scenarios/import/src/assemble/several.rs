@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use faultline_experiments::document::without_copy_artefacts;
 use faultline_scenario::census::Census;
@@ -12,12 +13,12 @@ use faultline_scenario::workload::TopicSpec;
 use faultline_scenario::yaml::node;
 use faultline_types::kafka::dynamic_config::Properties;
 
+use super::apart::{self, Member};
 use super::import;
 use super::separate::{self, Group};
 use crate::ansible::{files, jinja, projects};
 use crate::census::evidence::{Evidence, Import};
 use crate::compose::{hosts, project, scripts};
-use crate::container::written;
 use crate::input::describe::{self, Lines, Read};
 use crate::input::detect::is_rendered_json;
 use crate::input::{directories, placeholders};
@@ -25,7 +26,9 @@ use crate::kubernetes::helm::release;
 use crate::kubernetes::scheduling::Basis;
 use crate::mirror_maker::copies::{Copy, Replicator};
 use crate::mirror_maker::{self, Flows};
+use crate::properties::script;
 use crate::properties::source::Source;
+use crate::search::nearest_cluster;
 use crate::supervisor::{self, systemd};
 use crate::terraform::{msk, show};
 use crate::topics::{self, Target, Topics};
@@ -47,11 +50,11 @@ pub struct Files<'a> {
     pub ensembles: &'a [File<'a>],
     /// Descriptions of whole clusters.
     pub descriptions: &'a [File<'a>],
-    /// MirrorMaker 2 property files.
+    /// MirrorMaker 2 property files, and the JSON of its connectors.
     pub mirror_makers: &'a [File<'a>],
     /// Ansible inventories and variable files, used to render broker and ZooKeeper templates.
     pub deployments: &'a [File<'a>],
-    /// Output of `kafka-topics --describe`, which applies to the first cluster, and files of `KafkaTopic` resources.
+    /// Output of `kafka-topics --describe`, which applies to the nearest cluster, and files of `KafkaTopic` resources.
     pub topics: &'a [File<'a>],
 }
 
@@ -66,10 +69,30 @@ pub struct Imported {
     pub(crate) evidence: Vec<Evidence>,
     /// Each cluster's `name/namespace` in its own description, by its name here.
     called: BTreeMap<String, String>,
+    /// The files of each cluster's brokers.
+    files: Vec<Vec<String>>,
     pub(crate) topics: Topics,
     flows: Vec<Flows>,
     copies: Vec<Copy>,
     between: Netem,
+}
+
+impl Imported {
+    fn has_assumed_cluster(&self) -> bool {
+        self.evidence.iter().any(|facts| facts.assumed_at.is_some())
+    }
+}
+
+/// The processes and mirrors that files describe, before they are matched to each other.
+#[derive(Default)]
+pub(crate) struct Nodes {
+    pub(crate) groups: Vec<Group>,
+    pub(crate) replicators: Vec<Replicator>,
+    pub(super) lines: Vec<Lines>,
+    /// Path and text of each description, as it was parsed.
+    pub(super) descriptions: Vec<(String, String)>,
+    /// The findings about each deployment that was read on its own, by its index.
+    pub(super) findings: BTreeMap<usize, Findings>,
 }
 
 /// Imports all clusters that the files describe.
@@ -77,11 +100,49 @@ pub struct Imported {
 /// # Errors
 /// All errors found in the files and in those they refer to.
 pub fn clusters(files: &Files<'_>, read_file: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
-    clusters_with_units(files, &[], read_file, answers)
+    clusters_with_units(files, &[], &[], read_file, answers)
 }
 
-/// Like [`clusters`], with the systemd units that start the nodes.
+/// Like [`clusters`], with the systemd units that start the nodes. `members` are the deployments among the files, as
+/// far as the search has found them.
 pub(crate) fn clusters_with_units(
+    files: &Files<'_>,
+    units: &[File<'_>],
+    members: &[Member],
+    read_file: Beside<'_>,
+    answers: &Answers,
+) -> Result<Imported, Vec<ImportError>> {
+    let together = read_together(files, units, read_file, answers);
+    // The readers of properties and playbooks tell clusters apart themselves.
+    if files.descriptions.is_empty() && together.as_ref().is_ok_and(|imported| !imported.has_assumed_cluster()) {
+        return together;
+    }
+
+    let mut findings = Findings::default();
+    let mirrors = Nodes { replicators: mirror_maker::read(files.mirror_makers, &mut findings), ..Nodes::default() };
+    let read_part =
+        |part: &Files<'_>, findings: &mut Findings| read_nodes(part, read_file, answers, true, true, findings);
+    match apart::read(files, members, mirrors, &read_part, &mut findings) {
+        Some(nodes) => complete(nodes, files, units, read_file, answers, findings).or_else(|errors| match together {
+            // An error in the mirror is no reason to make up a cluster whose files are there.
+            Ok(imported) if !imported.has_assumed_cluster() => Ok(imported),
+            _ => Err(errors),
+        }),
+        None => together,
+    }
+}
+
+/// Returns the processes and mirrors that the files describe, as far as they can be read.
+pub(crate) fn nodes(files: &Files<'_>, read_file: Beside<'_>) -> Nodes {
+    let findings = &mut Findings::default();
+    let mut nodes = read_nodes(files, read_file, &Answers::default(), true, true, findings);
+    nodes.groups.retain(|group| !group.brokers.is_empty());
+    nodes.replicators.extend(mirror_maker::read(files.mirror_makers, findings));
+    nodes
+}
+
+/// Imports the files as those of one deployment.
+fn read_together(
     files: &Files<'_>,
     units: &[File<'_>],
     read_file: Beside<'_>,
@@ -112,7 +173,7 @@ pub(crate) fn clusters_with_units(
         let text =
             format!("skipping the changes of scripts and tasks, since they do not yield a valid cluster: {message}");
         let note = Note { kind: NoteKind::Assumed, file, line, text };
-        cluster.assumptions.insert(0, note.assumption());
+        cluster.assumptions.splice(0..0, note.assumption());
         imported.notes[0].insert(0, note);
     }
     Ok(imported)
@@ -127,9 +188,9 @@ pub fn live_cluster(files: &Files<'_>, answers: &Answers) -> Result<Imported, Ve
     let live = |source| Source { is_live: true, is_counted: true, ..source };
     let brokers: Vec<Source> = sources(files.brokers, &mut findings).into_iter().map(live).collect();
     let ensemble = sources(files.ensembles, &mut findings);
-    let replicators = sources(files.mirror_makers, &mut findings).into_iter().map(Replicator::Specified).collect();
+    let replicators = mirror_maker::read(files.mirror_makers, &mut findings);
     let groups = vec![Group { brokers, ensemble, ..Group::default() }];
-    let imported = assemble(groups, replicators, true, answers, findings)?;
+    let imported = assemble(groups, replicators, true, answers, findings, BTreeMap::new())?;
     let mut topics = Topics::read(files.topics, &[])?;
     topics.is_live = true;
     Ok(Imported { topics, ..imported })
@@ -153,26 +214,39 @@ fn read(
     );
 
     let mut findings = Findings::default();
+    let mirrors = mirror_maker::read(files.mirror_makers, &mut findings);
+    let mut nodes = read_nodes(files, read_file, answers, follows, !mirrors.is_empty(), &mut findings);
+    nodes.replicators.splice(0..0, mirrors);
+    complete(nodes, files, units, read_file, answers, findings)
+}
+
+/// Passes the files of one deployment to the reader of their format. `are_several` is set if a mirror shows that there
+/// are several clusters.
+fn read_nodes(
+    files: &Files<'_>,
+    read_file: Beside<'_>,
+    answers: &Answers,
+    follows: bool,
+    are_several: bool,
+    findings: &mut Findings,
+) -> Nodes {
     let chart_version = files.descriptions.iter().find_map(|(_, text)| release::version(text));
     // Text copied from a Markdown page may still have its code fence.
     let descriptions: Vec<(&str, Cow<'_, str>)> =
-        files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text, &mut findings))).collect();
+        files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text, findings))).collect();
     let descriptions: Vec<File<'_>> = descriptions.iter().map(|(file, text)| (*file, &**text)).collect();
     let files = &Files { descriptions: &descriptions, ..*files };
 
-    let mut replicators: Vec<Replicator> =
-        sources(files.mirror_makers, &mut findings).into_iter().map(Replicator::Specified).collect();
-    let are_several = !replicators.is_empty();
     let first = files.descriptions.first().map_or("", |(file, _)| file);
     let of_first = |name: &str| read_file(&project::sibling_path(first, name));
 
-    let mut deployed = projects::read(files, read_file, follows, are_several, &mut findings);
+    let mut deployed = projects::read(files, read_file, follows, are_several, findings);
     let has_scripts = follows && files.descriptions.is_empty();
     if deployed.is_none()
         && has_scripts
-        && let Some((brokers, ensemble)) = setup::read(files, read_file, &mut findings)
+        && let Some((brokers, ensemble)) = setup::read(files, read_file, findings)
     {
-        deployed = Some(separate::clusters(brokers, ensemble, are_several, &mut findings));
+        deployed = Some(separate::clusters(brokers, ensemble, are_several, findings));
     }
 
     let has_only_inventory =
@@ -183,10 +257,10 @@ fn read(
         let is_playbook = files.deployments.iter().any(|(_, text)| files::is_playbook(text));
         let what = "no task in these files writes a `server.properties`: also pass the inventory and the templates";
         findings.error(Place { file, line: 1 }, if is_playbook { what } else { describe::EXPECTED });
-        return Err(findings.errors);
+        return Nodes::default();
     }
 
-    let Read { mut groups, replicators: found, lines } = if let Some(groups) = deployed {
+    let Read { groups, replicators, lines } = if let Some(groups) = deployed {
         for (file, text) in files.descriptions {
             let other = || (1, "the cluster comes from the inventory or the templates".to_owned());
             let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
@@ -194,12 +268,12 @@ fn read(
         }
         Read { groups, ..Read::default() }
     } else if files.descriptions.is_empty() {
-        Read { groups: read_property_files(files, are_several, &mut findings), ..Read::default() }
+        Read { groups: read_property_files(files, are_several, findings), ..Read::default() }
     } else if files.descriptions.iter().any(is_of_terraform) {
-        Read { groups: read_terraform(files, read_file, answers, &mut findings), ..Read::default() }
+        Read { groups: read_terraform(files, read_file, answers, findings), ..Read::default() }
     } else if files.brokers.is_empty()
         && files.ensembles.is_empty()
-        && let Some(group) = hosts::read(files.descriptions, read_file, &mut findings)
+        && let Some(group) = hosts::read(files.descriptions, read_file, findings)
     {
         Read { groups: vec![group], ..Read::default() }
     } else {
@@ -208,22 +282,40 @@ fn read(
         let has_values = files.descriptions.iter().any(|(_, text)| is_values_of_known_chart(text));
         let changes = files.deployments.iter().filter(|(file, _)| has_values && is_yaml(file));
         let descriptions: Vec<File<'_>> = files.descriptions.iter().chain(changes).copied().collect();
-        describe::read(&descriptions, &own, are_several, chart_version.as_deref(), &of_first, &mut findings)
+        describe::read(&descriptions, &own, are_several, chart_version.as_deref(), &of_first, findings)
     };
-    replicators.extend(found);
+
+    let descriptions = descriptions.iter().map(|(file, text)| ((*file).to_owned(), (*text).to_owned())).collect();
+    Nodes { groups, replicators, lines: vec![lines], descriptions, findings: BTreeMap::new() }
+}
+
+/// Builds the clusters of `nodes`, and reads their topics.
+fn complete(
+    nodes: Nodes,
+    files: &Files<'_>,
+    units: &[File<'_>],
+    read_file: Beside<'_>,
+    answers: &Answers,
+    mut findings: Findings,
+) -> Result<Imported, Vec<ImportError>> {
+    let Nodes { mut groups, replicators, lines, descriptions, findings: of_deployments } = nodes;
     systemd::supervise(&mut groups, units, read_file, &mut findings);
 
+    // The reader has said what these files lack.
+    let lacks_servers = !files.descriptions.is_empty() || groups.is_empty() && !findings.errors.is_empty();
     let is_empty_import =
-        !files.descriptions.is_empty() && replicators.is_empty() && groups.iter().all(|group| group.brokers.is_empty());
+        lacks_servers && replicators.is_empty() && groups.iter().all(|group| group.brokers.is_empty());
     let mut imported = if is_empty_import {
         Err(findings.errors)
     } else {
-        assemble(groups, replicators, files.descriptions.is_empty(), answers, findings)
+        assemble(groups, replicators, files.descriptions.is_empty(), answers, findings, of_deployments)
     };
     if let Ok(imported) = &mut imported {
-        imported.topics = Topics::read(files.topics, files.descriptions)?;
+        imported.topics = Topics::read(files.topics, &crate::borrowed(&descriptions))?;
     }
-    restore_places(&mut imported, &lines);
+    for lines in &lines {
+        restore_places(&mut imported, lines);
+    }
     imported
 }
 
@@ -238,7 +330,7 @@ fn restore_places(imported: &mut Result<Imported, Vec<ImportError>>, lines: &Lin
                 for note in notes.iter_mut() {
                     lines.place(&mut note.file, &mut note.line);
                 }
-                cluster.assumptions = notes.iter().map(Note::assumption).collect();
+                cluster.assumptions = notes.iter().filter_map(Note::assumption).collect();
                 supervisor::restore_places(&mut cluster.cluster.kafka, lines);
                 for refusal in &mut cluster.refusals {
                     lines.place(&mut refusal.file, &mut refusal.line);
@@ -279,12 +371,12 @@ fn read_terraform(files: &Files<'_>, read_file: Beside<'_>, answers: &Answers, f
 fn read_property_files(files: &Files<'_>, are_several: bool, findings: &mut Findings) -> Vec<Group> {
     let mut brokers = sources(files.brokers, findings);
     let mut ensemble = sources(files.ensembles, findings);
-    if let ([(_, text)], [broker], []) = (files.brokers, &mut brokers[..], files.ensembles)
-        && written::is_script(text)
+    if let ([(file, text)], [broker], []) = (files.brokers, &mut brokers[..], files.ensembles)
+        && script::is_script(file, text)
         && broker.option("dataDir").is_some()
     {
         // One script writes both files.
-        let own = broker.properties.extract_if(.., |property| written::is_zookeeper_property(&property.key)).collect();
+        let own = broker.properties.extract_if(.., |property| script::is_zookeeper_property(&property.key)).collect();
         ensemble.push(Source::new(&broker.file, broker.end, own));
     }
     directories::join(&brokers, &mut ensemble, findings);
@@ -324,7 +416,7 @@ fn separate_zones(cluster: &str, group: &mut Group) {
 }
 
 fn sources(files: &[File<'_>], findings: &mut Findings) -> Vec<Source> {
-    files.iter().map(|(file, text)| Source::read(file, text, findings)).collect()
+    files.iter().map(|(file, text)| script::source(file, text, findings)).collect()
 }
 
 /// Builds a cluster from each group and resolves the flows between them.
@@ -334,6 +426,7 @@ fn assemble(
     has_own_files: bool,
     answers: &Answers,
     mut findings: Findings,
+    mut of_deployments: BTreeMap<usize, Findings>,
 ) -> Result<Imported, Vec<ImportError>> {
     let names = separate::names(&groups);
     let mut own: Vec<(String, Group)> = names.into_iter().zip(groups).collect();
@@ -352,7 +445,9 @@ fn assemble(
 
         // Kafka ships an example file in its `config` directory.
         let is_shipped = source.file.ends_with("connect-mirror-maker.properties") && own.len() == 1;
-        if has_own_files && is_shipped && parts.is_empty() && !mirror_maker::refers_to_any(&source, &own) {
+        // A pattern such as `*` also matches the connectors of other deployments.
+        let is_optional = has_own_files && is_shipped || mirror_maker::connectors::is_flow(&source) && !own.is_empty();
+        if is_optional && parts.is_empty() && !mirror_maker::refers_to_any(&source, &own) {
             findings.assume(source.place("clusters"), "skipping this file: none of its clusters matches the brokers");
             continue;
         }
@@ -367,7 +462,7 @@ fn assemble(
         findings.merge_optional(found);
     }
 
-    if has_own_files && !flows.is_empty() {
+    if has_own_files && flows.iter().any(|flows| flows.is_explicit) {
         // Every broker file that was passed must belong to one of the clusters.
         for broker in own.iter().flat_map(|(_, group)| &group.brokers) {
             let what =
@@ -389,12 +484,22 @@ fn assemble(
     let mut errors = Vec::new();
     let mut notes = Vec::new();
     let mut evidence = Vec::new();
+    let files = parts.iter().map(|(_, group)| group.brokers.iter().map(|it| it.file.clone()).collect()).collect();
 
-    // The findings so far are reported with the first cluster.
+    // The findings so far are reported with the first cluster that has files.
+    let first = parts.iter().position(|(_, group)| group.assumed_at.is_none()).unwrap_or(0);
     let mut so_far = Some(findings);
-    for (name, group) in parts {
-        match import(group.brokers, &group.ensemble, answers, so_far.take().unwrap_or_default()) {
-            Ok((cluster, own, facts)) => {
+    for (index, (name, group)) in parts.into_iter().enumerate() {
+        let mut findings = so_far.take_if(|_| index == first).unwrap_or_default();
+        if let Some(own) = group.deployment.and_then(|deployment| of_deployments.remove(&deployment)) {
+            findings.merge(own);
+        }
+        if let Some(own) = group.findings {
+            findings.merge(own);
+        }
+        match import(group.brokers, &group.ensemble, answers, findings) {
+            Ok((cluster, own, mut facts)) => {
+                facts.assumed_at = group.assumed_at;
                 evidence.push(facts);
                 clusters.push((name, cluster));
                 notes.push(own);
@@ -408,7 +513,7 @@ fn assemble(
         return Err(errors);
     }
     let between = Netem::delay(answers.wan_delay.unwrap_or(mirror_maker::CROSS_CLUSTER_DELAY));
-    Ok(Imported { clusters, notes, evidence, called, topics: Topics::default(), flows, copies, between })
+    Ok(Imported { clusters, notes, evidence, called, files, topics: Topics::default(), flows, copies, between })
 }
 
 /// Like [`Imported::scenario`], with typed remarks and the censuses.
@@ -416,9 +521,10 @@ fn assemble(
 /// # Errors
 /// The MirrorMaker file requests a flow that cannot work, or a cluster cannot hold its topics.
 pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<ImportError>> {
-    let Imported { clusters, notes: mut all_notes, mut evidence, called, mut topics, flows, copies, between } =
+    let Imported { clusters, notes: mut all_notes, mut evidence, called, files, mut topics, flows, copies, between } =
         imported;
     evidence.resize_with(clusters.len(), Evidence::default);
+    topics.msk_clusters = evidence.iter().filter_map(|facts| Some(facts.msk.as_ref()?.identity.clone())).collect();
     let listeners = evidence.iter().map(|facts| facts.listeners.clone()).collect();
     let mut censuses = Vec::new();
     let mut findings = Findings::default();
@@ -426,6 +532,12 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     let mut remarks = Vec::new();
     for (((cluster_name, cluster), notes), evidence) in clusters.iter().zip(&all_notes).zip(&evidence) {
         let mut part = cluster.scenario(name);
+        // A listing names no cluster, and resources in different directories may name theirs alike.
+        let is_nearest = |file: &str, is_by_name: bool| {
+            let is_rival = |index: &usize| !is_by_name || called.get(&clusters[*index].0) == called.get(cluster_name);
+            let rivals = Vec::from_iter((0..clusters.len()).filter(is_rival));
+            nearest_cluster(Path::new(file), &rivals, &files) == Some(parts.len())
+        };
         let called = called.get(cluster_name).map(String::as_str);
         let label = if clusters.len() == 1 { "topics".to_owned() } else { format!("topics of {cluster_name}") };
         let answers = &cluster.answers;
@@ -442,8 +554,11 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
         }
 
         let target = Target { scenario: &mut part, census: &mut census, answers, evidence: Some(evidence) };
-        let of_topics = topics.apply(target, &label, called, parts.is_empty())?;
+        let of_topics = topics.apply(target, &label, called, &is_nearest)?;
         evidence.add_guesses(&part, answers, &mut census);
+        if let Some(place) = &evidence.assumed_at {
+            mark_assumed(&mut census, cluster_name, place, &part);
+        }
         census.is_confluent_server =
             evidence.is_confluent_server || topics::is_confluent_server(&part, &census, &cluster.not_modelled);
 
@@ -500,6 +615,17 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
         census.complete(&scenario.seen_from(id));
     }
     Ok(Import { scenario, censuses, remarks, listeners, notes: all_notes })
+}
+
+/// Marks the census of a cluster that only a mirror names, at `place`. One guess then covers all the others.
+fn mark_assumed(census: &mut Census, name: &str, place: &str, cluster: &Scenario) {
+    census.is_assumed = true;
+    census.settled_by.clear();
+    census.guesses = vec![format!(
+        "The cluster {name} is assumed to have {} brokers with default settings, since only {place} names it; pass \
+         its files too.",
+        cluster.cluster.kafka.brokers.len()
+    )];
 }
 
 /// Lists the named topics of each flow that keeps their names in both of its clusters, in the same order, as such a

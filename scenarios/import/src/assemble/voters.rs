@@ -6,7 +6,7 @@ use faultline_scenario::census::Fact;
 use faultline_types::id::BrokerId;
 
 use super::kraft::{given, roles};
-use crate::properties::address::Endpoint;
+use crate::properties::address::{Endpoint, normal};
 use crate::properties::brokers::{BrokerFile, Id};
 use crate::properties::source::{Source, has_placeholder};
 use crate::properties::zoo_cfg::Server;
@@ -38,6 +38,12 @@ impl Voters {
             compare_lists(&voters, nodes, findings);
             let file = place.file.to_owned();
             let line = place.line;
+            match_voters_to_nodes(&voters, nodes, Place { file: &file, line }, findings);
+            return Self::Listed(voters);
+        }
+
+        if let Some(voters) = with_open_addresses(nodes, findings) {
+            let (file, line) = (voters[0].file.clone(), voters[0].line);
             match_voters_to_nodes(&voters, nodes, Place { file: &file, line }, findings);
             return Self::Listed(voters);
         }
@@ -123,6 +129,47 @@ impl Voters {
         }
         controllers
     }
+}
+
+/// Returns the voters of a list with literal ids and variable addresses, such as `1@$IP1:$PORT`, if all nodes have the
+/// same ids. Returns `None` if every voter has a file of its own, which says more about its host.
+fn with_open_addresses(nodes: &[BrokerFile], findings: &mut Findings) -> Option<Vec<Server>> {
+    let lists: Vec<Vec<(i32, &str)>> = nodes.iter().map(|node| literal_ids(&node.source)).collect::<Option<_>>()?;
+    let ids = |list: &[(i32, &str)]| BTreeSet::from_iter(list.iter().map(|(id, _)| *id));
+    let list = lists.first()?;
+    let controllers = nodes.iter().filter(|node| roles(&node.source).1).count();
+    let has_all = controllers >= list.len() && (controllers >= 3 || nodes[0].source.is_counted);
+    if has_all || lists.iter().any(|other| ids(other) != ids(list)) {
+        return None;
+    }
+
+    let place = nodes[0].source.place(VOTERS);
+    findings
+        .assume(place, format!("the addresses in `{VOTERS}` are placeholders; those that differ are different hosts"));
+    let voter = |(id, host): &(i32, &str)| {
+        let first = list.iter().find(|(_, other)| other == host).map_or(id, |(first, _)| first);
+        server(*id, if has_placeholder(host) { format!("controller{first}") } else { normal(host) }, place)
+    };
+    Some(list.iter().map(voter).collect())
+}
+
+/// Returns the id and the host, as written, of each voter; `None` if a placeholder may add or remove voters.
+fn literal_ids(source: &Source) -> Option<Vec<(i32, &str)>> {
+    let list = source.option(VOTERS)?.value.trim();
+    let has_logic = ["{%", "%{", "<% ", "<%-", "{{-", "{{if", "{{ if", "{{range", "{{ range", "$("]
+        .iter()
+        .any(|mark| list.contains(mark));
+    let voter = |entry| {
+        let (id, address) = str::split_once(entry, '@')?;
+        let (host, port) = address.rsplit_once(':')?;
+        // In `9093${MORE}`, the variable continues the list.
+        let has_suffix = port.starts_with(|c: char| c.is_ascii_digit()) && port.parse::<u16>().is_err()
+            || port.matches('$').count() > 1
+            || port.matches("{{").count() > 1;
+        let id = id.parse().ok().filter(|id| (0..=32_767).contains(id) && !has_suffix)?;
+        Some((id, host))
+    };
+    entries(list).map(voter).collect::<Option<Vec<_>>>().filter(|voters| !has_logic && !voters.is_empty())
 }
 
 /// Reports a cluster whose list of controllers is missing or is a placeholder.

@@ -35,6 +35,11 @@ impl Import {
         Self { scenario, censuses, remarks: Vec::new(), listeners: Vec::new(), notes: Vec::new() }
     }
 
+    /// Returns the index of the first cluster that files describe. It gets the findings that name no cluster.
+    pub(crate) fn first_described(&self) -> usize {
+        self.censuses.iter().position(|census| !census.is_assumed).unwrap_or(0)
+    }
+
     /// Drops the guess that some racks are one site, since the user has said what the sites are.
     pub fn keep_racks(&mut self) {
         for census in &mut self.censuses {
@@ -53,6 +58,8 @@ impl Import {
 /// Facts about the servers of one cluster, collected while it is assembled.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Evidence {
+    /// `FILE:LINE` of the mirror's address for the cluster, if no file describes its servers.
+    pub(crate) assumed_at: Option<String>,
     pub(crate) platform: Platform,
     pub(crate) migration: MigrationSettings,
     /// Whether the logs of any broker end with its pod.
@@ -70,6 +77,8 @@ pub(crate) struct Evidence {
     pub(crate) has_unconstrained_voters: bool,
     /// Whether the number of MSK's client subnets is unknown.
     pub(crate) has_assumed_subnets: bool,
+    /// The cluster as Terraform's topics refer to it.
+    pub(crate) msk: Option<crate::terraform::owner::Owner>,
     /// Whether the files imply sites without listing them.
     has_unnamed_sites: bool,
     /// Hosts of the brokers whose site the importer has chosen.

@@ -13,8 +13,10 @@ use faultline_scenario::yaml::node;
 use super::describe;
 use super::detect::{PIPED_YAML, is_rendered_json};
 use super::storage::{HEAD, Storage, concatenate, selected, variable_files};
-use crate::assemble::several::clusters_with_units;
+use crate::assemble::apart::Member;
+use crate::assemble::several::{self, Nodes, clusters_with_units};
 use crate::census::accounting::{self, Text};
+use crate::mirror_maker::connectors;
 use crate::search::{Selection, normal};
 use crate::supervisor::{live, systemd};
 use crate::{Answers, Files, Findings, Import, Imported, Kind, Remark, clients};
@@ -112,9 +114,18 @@ impl Sorted {
 
     /// Imports files without a search. Also returns the paths of the files that they refer to.
     pub(crate) fn try_import(storage: &dyn Storage, paths: &[PathBuf]) -> (Option<Import>, Vec<String>) {
-        let selection =
-            Selection { paths: paths.to_vec(), found: paths.iter().cloned().collect(), ..Selection::default() };
-        let Ok(sorted) = Self::of(storage, selection) else { return (None, Vec::new()) };
+        Self::try_import_apart(storage, paths, Vec::new())
+    }
+
+    /// Like [`Self::try_import`], for the files of several deployments.
+    pub(crate) fn try_import_apart(
+        storage: &dyn Storage,
+        paths: &[PathBuf],
+        members: Vec<Member>,
+    ) -> (Option<Import>, Vec<String>) {
+        let Ok(sorted) = Self::of(storage, Selection { members, ..Selection::found(paths) }) else {
+            return (None, Vec::new());
+        };
         let (imported, referred) = sorted.read_clusters(storage, &Answers::default());
         let import = match imported {
             Ok(imported) if sorted.has_servers() => crate::into_scenario(imported, "trial").ok(),
@@ -123,10 +134,19 @@ impl Sorted {
         (import, referred.into_keys().collect())
     }
 
+    /// Returns the processes and mirrors in these files, as far as they can be read.
+    pub(crate) fn try_nodes(storage: &dyn Storage, paths: &[PathBuf]) -> Nodes {
+        let Ok(sorted) = Self::of(storage, Selection::found(paths)) else { return Nodes::default() };
+        sorted.with_files(|files| several::nodes(files, &|path| sorted.read_referred(storage, path)))
+    }
+
     /// Returns the path and text of the files that were imported as they are, which a recommendation may edit.
     pub fn editable(&self) -> Vec<(String, String)> {
         let is_file = |(name, text): &&(String, String)| {
-            !is_rendered_json(text) && !name.starts_with("helm ") && !name.contains("kustomize ")
+            !is_rendered_json(text)
+                && !connectors::is_its(text)
+                && !name.starts_with("helm ")
+                && !name.contains("kustomize ")
         };
         let mut files: Vec<(String, String)> = self.imported().filter(is_file).cloned().collect();
         files.sort_by_key(|(name, _)| self.selection.paths.iter().position(|path| path == Path::new(name)));
@@ -184,7 +204,7 @@ impl Sorted {
             return Ok(());
         }
 
-        let kind = crate::kind(&name, &text);
+        let kind = if connectors::is_its(&text) { Some(Kind::MirrorMaker) } else { crate::kind(&name, &text) };
         tracing::debug!(file = name, ?kind, "classified an input file");
         let list = match kind {
             Some(Kind::Broker) => &mut self.brokers,
@@ -333,17 +353,20 @@ impl Sorted {
             text
         };
 
-        let files = Files {
+        let (units, members) = (borrowed(&self.units), &self.selection.members);
+        let imported = self.with_files(|files| clusters_with_units(files, &units, members, &read_file, answers));
+        (imported.map_err(|errors| lines(&errors)), referred.take())
+    }
+
+    fn with_files<T>(&self, read: impl FnOnce(&Files<'_>) -> T) -> T {
+        read(&Files {
             brokers: &borrowed(&self.brokers),
             ensembles: &borrowed(&self.ensemble),
             descriptions: &borrowed(&self.descriptions),
             mirror_makers: &borrowed(&self.mirror_makers),
             deployments: &borrowed(&self.deployments),
             topics: &borrowed(&self.topics),
-        };
-        let imported =
-            clusters_with_units(&files, &borrowed(&self.units), &read_file, answers).map_err(|errors| lines(&errors));
-        (imported, referred.take())
+        })
     }
 
     /// Reads a file or a pattern that another file refers to, as [`crate::Beside`] specifies.
@@ -409,11 +432,12 @@ impl Sorted {
         let Selection { others, doubtful, excluded, unread, guesses, remarks, .. } = &self.selection;
         import.remarks.extend(remarks.iter().cloned().chain(guesses.iter().map(|guess| Remark::of_guess(guess))));
         import.remarks.extend(unread.iter().map(Remark::unread));
+        let first = import.first_described();
         for guess in guesses {
-            import.censuses[0].guess(guess.clone());
+            import.censuses[first].guess(guess.clone());
         }
         for unread in unread {
-            import.censuses[0].add_unread(unread.clone());
+            import.censuses[first].add_unread(unread.clone());
         }
 
         // Listings have a row for each topic, and nothing that their importer skips.

@@ -166,6 +166,11 @@ fn answers(broker: &Source, server: &str) -> bool {
 }
 
 impl Replicator {
+    /// Returns it as a mirror that is skipped if it cannot work.
+    pub(crate) fn optional(self) -> Self {
+        if let Self::Specified(source) = self { Self::Found(source) } else { self }
+    }
+
     /// Replaces host aliases with service names.
     pub(crate) fn rename(&mut self, aliases: &std::collections::BTreeMap<String, String>) {
         let renamed = |text: &mut String| *text = container::rename(text, aliases);

@@ -4,9 +4,12 @@
 //! same ZooKeeper. For a cluster without broker files, only its address is known.
 //!
 //! `options` routes each line to workers, connectors or clients, and `values` translates its value. `strimzi` reads
-//! `KafkaMirrorMaker2` resources, and `copies` covers replication that other files declare.
+//! `KafkaMirrorMaker2` resources, `connectors` reads the JSON for Kafka Connect, and `copies` covers replication that
+//! other files declare. `ends` matches a mirror's clusters to those of the other files.
 
+pub(crate) mod connectors;
 pub(crate) mod copies;
+pub(crate) mod ends;
 mod options;
 pub(super) mod strimzi;
 #[cfg(test)]
@@ -22,10 +25,12 @@ use faultline_types::kafka::connect::{MirrorConfig, MirrorMode};
 use faultline_types::options::OptionValue;
 use faultline_types::time::Span;
 
-use self::copies::{is_reached, shares_port};
+use self::copies::{Replicator, is_reached, shares_port};
+use self::ends::End;
 use self::options::{Ends, File, Flow};
 use super::Findings;
 use crate::assemble::separate::Group;
+use crate::assemble::several;
 use crate::place::push_host;
 use crate::properties::source::Source;
 
@@ -41,11 +46,9 @@ pub const MIRRORS_NOTHING: &str = "mirrors none of";
 /// A cluster as declared in the file.
 #[derive(Debug)]
 struct Named {
-    alias: String,
+    end: End,
     /// The alias converted to a valid scenario name.
     name: String,
-    /// `host:port`.
-    bootstrap: Vec<String>,
     /// Index among all imported clusters.
     part: usize,
 }
@@ -56,7 +59,16 @@ pub(super) struct Flows {
     source: Source,
     clusters: Vec<Named>,
     /// Whether the user passed the file explicitly. If so, it is an error if no flow works.
-    is_explicit: bool,
+    pub(super) is_explicit: bool,
+}
+
+/// Reads property files of MirrorMaker, and the JSON of its connectors.
+pub(super) fn read(files: &[several::File<'_>], findings: &mut Findings) -> Vec<Replicator> {
+    let (of_connectors, own): (Vec<_>, Vec<_>) = files.iter().partition(|(_, text)| connectors::is_its(text));
+    let specified = own.into_iter().map(|(file, text)| Replicator::Specified(Source::read(file, text, findings)));
+    let mut all = Vec::from_iter(specified);
+    all.extend(connectors::read(&of_connectors, findings).into_iter().map(Replicator::Found));
+    all
 }
 
 /// Whether the file refers to any of these clusters.
@@ -64,7 +76,7 @@ pub(super) fn refers_to_any(source: &Source, own: &[(String, Group)]) -> bool {
     let clusters = clusters(source, &mut Findings::default());
     let is_named = |(name, group): &(String, Group)| {
         clusters.iter().any(|cluster| {
-            cluster.name == *name || cluster.bootstrap.is_empty() || is_reached(group, &cluster.bootstrap)
+            cluster.name == *name || cluster.end.servers.is_empty() || is_reached(group, &cluster.end.servers)
         })
     };
     clusters.is_empty() || own.iter().any(is_named)
@@ -79,67 +91,95 @@ pub(super) fn placed(
     findings: &mut Findings,
 ) -> Flows {
     let mut clusters = clusters(&source, findings);
-    let aliases: Vec<String> = clusters.iter().map(|cluster| cluster.alias.clone()).collect();
+    let aliases: Vec<String> = clusters.iter().map(|cluster| cluster.end.alias.clone()).collect();
     let mut found: Vec<Option<Group>> = Vec::new();
+    let none = Group::default();
     for cluster in &mut clusters {
-        let is_it = |(name, group): &(String, Group)| *name == cluster.name || is_reached(group, &cluster.bootstrap);
-        if let Some(part) = parts.iter().position(is_it) {
+        let groups = parts.iter().map(|(_, group)| group).chain(found.iter().map(|it| it.as_ref().unwrap_or(&none)));
+        let reached = cluster.end.reached(&Vec::from_iter(groups.chain(own.iter().map(|(_, group)| group))));
+        let earlier = parts.iter().position(|(name, _)| *name == cluster.name);
+        if let Some(part) = earlier.or(reached.first().copied().filter(|index| *index < parts.len())) {
             cluster.part = part;
             found.push(None);
             continue;
         }
-        let is_there =
-            |group: &Option<Group>| group.as_ref().is_some_and(|group| is_reached(group, &cluster.bootstrap));
-        if let Some(same) = found.iter().position(is_there) {
-            let key = format!("{}.bootstrap.servers", cluster.alias);
+        if let Some(same) = reached.first().map(|index| index - parts.len()).filter(|index| *index < found.len()) {
+            let key = format!("{}.bootstrap.servers", cluster.end.alias);
             let message = format!("`{key}` points to the same cluster as {}", aliases[same]);
             findings.error(source.place(&key), message);
             found.push(None);
             continue;
         }
-        let (mine, others): (Vec<_>, Vec<_>) =
-            own.drain(..).partition(|(_, group)| is_reached(group, &cluster.bootstrap));
-        *own = others;
+        let mut indices = parts.len() + found.len()..;
+        let mine = Vec::from_iter(own.extract_if(.., |_| indices.next().is_some_and(|it| reached.contains(&it))));
         let join = |mut all: Group, (_, one): (String, Group)| {
             all.called = all.called.or(one.called);
+            all.deployment = all.deployment.or(one.deployment);
             all.brokers.extend(one.brokers);
             all.ensemble.extend(one.ensemble);
             all
         };
         found.push(Some(mine.into_iter().fold(Group::default(), join)));
     }
+    guess_unmatched(&source, &clusters, &mut found, own, findings);
+
+    for (cluster, group) in clusters.iter_mut().zip(found) {
+        let Some(mut group) = group else { continue };
+        if group.brokers.is_empty() {
+            group = assumed(&source, cluster, findings);
+        }
+        cluster.part = parts.len();
+        parts.push((cluster.name.clone(), group));
+    }
+    Flows { source, clusters, is_explicit }
+}
+
+/// Moves groups from `own` to the clusters that no address has matched, whose groups in `found` are empty.
+fn guess_unmatched(
+    source: &Source,
+    clusters: &[Named],
+    found: &mut [Option<Group>],
+    own: &mut Vec<(String, Group)>,
+    findings: &mut Findings,
+) {
     let is_unmatched = |group: &Option<Group>| group.as_ref().is_some_and(|group| group.brokers.is_empty());
     // If one machine has several names, ports distinguish the clusters.
     if own.len() > 1 && found.iter().filter(|group| is_unmatched(group)).count() == own.len() {
-        for (cluster, found) in clusters.iter().zip(&mut found).filter(|(_, group)| is_unmatched(group)) {
-            let there = |(_, group): &(String, Group)| shares_port(group, &cluster.bootstrap);
+        for (cluster, found) in clusters.iter().zip(&mut *found).filter(|(_, group)| is_unmatched(group)) {
+            let there = |(_, group): &(String, Group)| shares_port(group, &cluster.end.servers);
             if let (Some(at), 1) = (own.iter().position(there), own.iter().filter(|one| there(one)).count()) {
-                let key = format!("{}.bootstrap.servers", cluster.alias);
-                findings.assume(source.place(&key), format!("cluster {} is matched by its port", cluster.alias));
+                let key = format!("{}.bootstrap.servers", cluster.end.alias);
+                findings.assume(source.place(&key), format!("cluster {} is matched by its port", cluster.end.alias));
                 *found = Some(own.remove(at).1);
             }
         }
     }
+
+    for (index, cluster) in clusters.iter().enumerate() {
+        let groups = Vec::from_iter(own.iter().map(|(_, group)| group).chain(found.iter().flatten()));
+        let described = Vec::from_iter(groups.into_iter().filter(|group| !group.brokers.is_empty()));
+        if is_unmatched(&found[index])
+            && let Some(at) = cluster.end.namesake(&described).filter(|at| *at < own.len())
+        {
+            let key = format!("{}.bootstrap.servers", cluster.end.alias);
+            let text =
+                format!("cluster {} is matched by its name, although no host name confirms it", cluster.end.alias);
+            findings.assume(source.place(&key), text);
+            found[index] = Some(own.remove(at).1);
+        }
+    }
+
     if let ([_], 1) = (&own[..], found.iter().filter(|group| is_unmatched(group)).count())
         && let Some(index) = found.iter().position(is_unmatched)
         && let Some((_, group)) = own.pop()
     {
         let text = format!(
             "cluster {} is the only unmatched cluster, although no host name confirms it",
-            clusters[index].alias
+            clusters[index].end.alias
         );
-        findings.assume(source.place(&format!("{}.bootstrap.servers", clusters[index].alias)), text);
+        findings.assume(source.place(&format!("{}.bootstrap.servers", clusters[index].end.alias)), text);
         found[index] = Some(group);
     }
-    for (cluster, group) in clusters.iter_mut().zip(found) {
-        let Some(mut group) = group else { continue };
-        if group.brokers.is_empty() {
-            group.brokers = unknown(&source, cluster, findings);
-        }
-        cluster.part = parts.len();
-        parts.push((cluster.name.clone(), group));
-    }
-    Flows { source, clusters, is_explicit }
 }
 
 /// Parses `clusters` and each cluster's `bootstrap.servers`.
@@ -161,13 +201,13 @@ fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
             );
             continue;
         };
-        // If the value is a placeholder, no host is known.
-        let servers = source.value(&key).map(words).unwrap_or_default();
+        // If the value is a placeholder, no host is known. A second `=` is a typo that older clients tolerate.
+        let servers = source.value(&key).map(|list| words(list.trim_start_matches('='))).unwrap_or_default();
         let is_address = |server: &String| server.chars().all(|c| c.is_alphanumeric() || ".-_:[]%/".contains(c));
         if let Some(wrong) = servers.iter().find(|server| !is_address(server)) {
             findings.invalid(source.place(&key), &property.key, wrong, "host:port");
         }
-        clusters.push(Named { bootstrap: servers, name: as_name(&alias), alias, part: 0 });
+        clusters.push(Named { name: as_name(&alias), end: End { alias, servers }, part: 0 });
     }
     if clusters.len() < 2 && findings.errors.is_empty() {
         findings.error(source.place("clusters"), "expected two clusters or more");
@@ -182,18 +222,19 @@ fn as_name(alias: &str) -> String {
 }
 
 /// Creates brokers with default settings for a cluster of which only the bootstrap servers are known.
-fn unknown(source: &Source, cluster: &Named, findings: &mut Findings) -> Vec<Source> {
-    let servers: Vec<String> = match &cluster.bootstrap[..] {
+fn assumed(source: &Source, cluster: &Named, findings: &mut Findings) -> Group {
+    let servers: Vec<String> = match &cluster.end.servers[..] {
         [] => (1..=UNKNOWN_BROKERS).map(|number| format!("{number}.{}:9092", cluster.name)).collect(),
         [only] => (1..=UNKNOWN_BROKERS).map(|number| format!("{number}.{only}")).collect(),
         several => several.to_vec(),
     };
-    let key = format!("{}.bootstrap.servers", cluster.alias);
+    let key = format!("{}.bootstrap.servers", cluster.end.alias);
     let count = servers.len();
-    findings.assume(
-        source.place(&key),
-        format!("cluster {} has {count} brokers with default settings and one ZooKeeper server", cluster.alias),
-    );
+    let place = source.place(&key);
+    let text =
+        format!("cluster {} has {count} brokers with default settings and one ZooKeeper server", cluster.end.alias);
+    findings.assume(place, text);
+    let assumed_at = Some(format!("{}:{}", place.file, place.line));
     let broker = |(number, server): (usize, &String)| {
         let replicas = count.min(3);
         let zookeeper = format!("zookeeper.{}:2181", cluster.name);
@@ -204,7 +245,7 @@ fn unknown(source: &Source, cluster: &Named, findings: &mut Findings) -> Vec<Sou
         );
         Source::read(&source.file, &text, findings)
     };
-    servers.iter().enumerate().map(broker).collect()
+    Group { brokers: servers.iter().enumerate().map(broker).collect(), assumed_at, ..Group::default() }
 }
 
 impl Flows {
@@ -223,7 +264,7 @@ impl Flows {
     fn enabled(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
         let Self { source, clusters, .. } = self;
         let (mut mirrors, mut is_any_enabled) = (Vec::new(), false);
-        let aliases: Vec<&str> = clusters.iter().map(|cluster| cluster.alias.as_str()).collect();
+        let aliases: Vec<&str> = clusters.iter().map(|cluster| cluster.end.alias.as_str()).collect();
         let mut file = File::new(source, &aliases);
         let pairs = (0..clusters.len()).flat_map(|from| (0..clusters.len()).map(move |to| (from, to)));
         for (from, to) in pairs.filter(|(from, to)| from != to) {

@@ -361,6 +361,9 @@ impl<'a> File<'a> {
                 _ => format!("{} in the connector's `config`", right.replace(&format!("{flow}."), "")),
             };
         }
+        if super::connectors::is_flow(self.source) {
+            right = right.replace(&format!("{flow}."), "");
+        }
         if !line.reaches_auxiliary_part() {
             return findings.warn(place, format!("no effect: MirrorMaker ignores `{key}`; write {right}"));
         }

@@ -14,9 +14,9 @@ use crate::{Findings, MIRRORS_NOTHING, Place};
 
 /// Default of `spec.replicas`.
 const REPLICAS: usize = 3;
-const SOURCE: &str = "sourceConnector";
-const CHECKPOINTS: &str = "checkpointConnector";
-const HEARTBEATS: &str = "heartbeatConnector";
+pub(super) const SOURCE: &str = "sourceConnector";
+pub(super) const CHECKPOINTS: &str = "checkpointConnector";
+pub(super) const HEARTBEATS: &str = "heartbeatConnector";
 /// The fields that select topics and groups, with their properties. Later ones take precedence.
 const PATTERNS: [(&str, &str); 6] = [
     ("topicsPattern", "topics"),
@@ -199,7 +199,7 @@ fn setting<'a>(mirror: &'a Node, connector: &str, key: &str) -> Option<&'a str> 
 }
 
 /// Returns the connector whose value of a property counts.
-fn reader_of(key: &str) -> &'static str {
+pub(super) fn reader_of(key: &str) -> &'static str {
     let starts_with = |prefixes: &[&str]| prefixes.iter().any(|prefix| key.starts_with(prefix));
     if starts_with(&["checkpoints.", "emit.checkpoints.", "groups", "group.filter.", "refresh.groups.", "sync.group."])
     {

@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 
 use super::kustomization::Kustomization;
 use super::tree::{Class, Entry, Tree, runs_brokers};
-use super::{is_deployed, normal, topics, tree};
+use super::{is_deployed, mirrors, normal, topics, tree};
+use crate::assemble::apart::Member;
 use crate::assemble::separate;
 use crate::compose::hosts::Nodes;
 use crate::compose::project::DEFAULTS;
@@ -20,9 +21,9 @@ use crate::remarks::findings::NoteKind;
 use crate::{Findings, Import, Kind, Sorted, Storage, is_yaml};
 
 /// Most imports that a search tries. Beyond that, deployments are listed as their files suggest.
-const MAX_TRIALS: usize = 100;
+pub(super) const MAX_TRIALS: usize = 100;
 /// Most levels above its own directory at which one of several deployments has further files.
-const MAX_DISTANCE: usize = 2;
+pub(super) const MAX_DISTANCE: usize = 2;
 /// Words in the names of playbooks that operate a cluster and do not install it.
 const OPERATIONS: [&str; 15] = [
     "stop",
@@ -55,12 +56,25 @@ pub(super) struct Deployment {
     pub(super) refers_to: BTreeSet<PathBuf>,
     /// The main file of the deployment that it modifies, as an overlay or a file of values does.
     pub(super) base: Option<PathBuf>,
+    /// The deployments that it consists of, if a mirror connects several.
+    pub(super) members: Vec<Deployment>,
 }
 
 impl Deployment {
     fn new(main: &Entry) -> Self {
         let (home, paths) = (main.dir().to_owned(), vec![main.path.clone()]);
-        Self { home, class: main.class, paths, refers_to: BTreeSet::new(), base: None }
+        Self { home, class: main.class, paths, refers_to: BTreeSet::new(), base: None, members: Vec::new() }
+    }
+
+    /// Returns the deployments that it consists of, or else itself.
+    pub(super) fn parts(&self) -> &[Self] {
+        if self.members.is_empty() { std::slice::from_ref(self) } else { &self.members }
+    }
+
+    /// Returns the files of each of its parts.
+    pub(super) fn member_files(&self) -> Vec<Member> {
+        let files = |part: &Self| part.paths.iter().map(|path| normal(path)).chain(part.refers_to.clone()).collect();
+        self.parts().iter().map(files).collect()
     }
 
     /// Returns whether it imports or refers to a file.
@@ -105,7 +119,7 @@ pub(super) fn find(storage: &dyn Storage, root: &Path, tree: &Tree) -> Vec<Deplo
     search.templates();
     search.add_topics();
     search.add_labelled_topics();
-    search.found
+    mirrors::join(storage, tree, search.found)
 }
 
 /// Returns the number of leading components that two paths share.
@@ -394,7 +408,7 @@ impl<'a> Search<'a> {
                 || is_valid && text.contains("include:")
             {
                 projects.push(project);
-            } else {
+            } else if !mirrors::only_mirrors(self.storage, file) {
                 others.push(file);
             }
         }

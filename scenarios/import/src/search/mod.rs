@@ -4,10 +4,11 @@
 //! that lies directly in it, or else for the only one below it.
 //!
 //! `kustomization` finds the files that a kustomization refers to, and `topics` assigns `KafkaTopic` resources to
-//! deployments.
+//! deployments. `mirrors` joins the deployments that a mirror connects.
 
 mod deployments;
 mod kustomization;
+mod mirrors;
 mod topics;
 mod tree;
 
@@ -20,6 +21,7 @@ use faultline_scenario::not_simulated::first_few;
 use self::deployments::Deployment;
 use self::kustomization::Kustomization;
 use self::tree::{Class, Entry, Tree};
+use crate::assemble::apart::Member;
 use crate::census::accounting::shell_word;
 use crate::census::source_code;
 use crate::census::statements::{self, Setting};
@@ -44,6 +46,8 @@ pub(crate) struct Selection {
     pub(crate) paths: Vec<PathBuf>,
     /// Those of them that the user did not name.
     pub(crate) found: BTreeSet<PathBuf>,
+    /// The files of each deployment that was found among them.
+    pub(crate) members: Vec<Member>,
     /// Path and text of the other files that mention Kafka and belong to no other deployment.
     pub(crate) others: Vec<(String, String)>,
     /// The names of those whose path suggests that they do not apply to the cluster.
@@ -60,7 +64,18 @@ pub(crate) fn normal(path: &Path) -> PathBuf {
     PathBuf::from(project::normal(&path.to_string_lossy()))
 }
 
+/// Returns the one of `clusters` whose brokers' `files` share the most directories with `file`, or the first of those.
+pub(crate) fn nearest_cluster(file: &Path, clusters: &[usize], files: &[Vec<String>]) -> Option<usize> {
+    let shared = |own: &String| deployments::shared(&normal(file), &normal(Path::new(own)));
+    clusters.iter().copied().rev().max_by_key(|index| files[*index].iter().map(shared).max())
+}
+
 impl Selection {
+    /// Selects files that a search has found.
+    pub(crate) fn found(paths: &[PathBuf]) -> Self {
+        Self { paths: paths.to_vec(), found: paths.iter().cloned().collect(), ..Self::default() }
+    }
+
     /// Searches the directories among the arguments.
     ///
     /// # Errors
@@ -125,7 +140,9 @@ impl Selection {
                 ));
             }
         };
-        let is_beside = |entry: &&Entry| entry.dir() == dir || chosen.is_some_and(|chosen| entry.dir() == chosen.home);
+        self.members.extend(chosen.into_iter().flat_map(Deployment::member_files));
+        let parts = chosen.into_iter().flat_map(|chosen| chosen.parts().iter().chain([chosen]));
+        let is_beside = |entry: &&Entry| entry.dir() == dir || parts.clone().any(|part| entry.dir() == part.home);
         let is_unclaimed = |entry: &&Entry| !found.iter().any(|deployment| deployment.has(&entry.path));
         paths.extend(tree.of(Class::Client).filter(is_beside).filter(is_unclaimed).map(|entry| entry.path.clone()));
 
@@ -316,6 +333,7 @@ fn choose<'a>(dir: &Path, found: &'a [Deployment], named: &[PathBuf]) -> Option<
     let own: Vec<&Deployment> = bases.clone().filter(|deployment| deployment.home == dir).collect();
     // The tools themselves pick these files when they are given a directory.
     let is_default = |deployment: &&&Deployment| match deployment.class {
+        _ if !deployment.members.is_empty() && deployment.members[0].home != dir => false,
         Class::Compose => DEFAULTS.iter().any(|name| deployment.paths[0].ends_with(name)),
         class => matches!(class, Class::Chart | Class::Kustomization | Class::Terraform),
     };
@@ -325,13 +343,14 @@ fn choose<'a>(dir: &Path, found: &'a [Deployment], named: &[PathBuf]) -> Option<
         (None, _, [only]) => Some(only),
         (None, [only], _) if is_whole_directory(only) => Some(only),
         // The main file chooses among several deployments, and the rest of the directory is still searched.
-        _ => found.iter().find(|deployment| deployment.base.is_none() && is_named(&deployment.paths[0])),
+        _ => bases.clone().find(|deployment| deployment.parts().iter().any(|part| is_named(&part.paths[0]))),
     }
 }
 
 /// Returns whether a file belongs to the deployment `other`, and so says nothing about `own`.
 fn is_of_other(entry: &Entry, other: &Deployment, own: &Deployment) -> bool {
-    let is_inside = entry.path.starts_with(&other.home) && !own.home.starts_with(&other.home);
+    let is_apart = |home: &Path| !own.parts().iter().any(|part| part.home.starts_with(home));
+    let is_inside = other.parts().iter().any(|part| entry.path.starts_with(&part.home) && is_apart(&part.home));
     // An application often has a Compose project for its developers, and uses the real cluster in production.
     let is_shared = || {
         let is_of_application = entry.class == Class::Source || is_application(&entry.text);
@@ -421,7 +440,8 @@ fn arguments(deployment: &Deployment, found: &[Deployment], tree: &Tree, root: &
     };
     let choosing = if deployment.base.is_some() { &deployment.paths[..] } else { &deployment.paths[..1] };
     if choose(root, found, choosing).is_some_and(|chosen| chosen.paths == deployment.paths)
-        && tree.entries.iter().any(is_left_out)
+        // Only the search knows which files belong to which of the mirror's deployments.
+        && (tree.entries.iter().any(is_left_out) || !is_home_enough && !deployment.members.is_empty())
     {
         return [&[root.to_owned()], choosing].concat();
     }

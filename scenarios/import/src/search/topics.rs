@@ -5,14 +5,15 @@ use std::path::{Path, PathBuf};
 
 use faultline_scenario::yaml::node::{self, Node};
 
-use super::deployments::{Deployment, shared};
+use super::deployments::{Deployment, MAX_TRIALS, shared};
 use super::kustomization::Kustomization;
 use super::normal;
 use super::tree::{Class, Entry, Tree};
+use crate::compose::scripts;
 use crate::input::describe;
 use crate::kubernetes::strimzi::node_pools;
 use crate::kubernetes::{resources, strimzi};
-use crate::{Storage, topics};
+use crate::{Sorted, Storage, topics};
 
 /// Returns, for each deployment, the `files` with topics of its cluster that it lacks, and the `overlays` that may give
 /// it further topics.
@@ -32,11 +33,19 @@ pub(super) fn labelled(
         return added;
     }
     let names = |own: &BTreeSet<PathBuf>, is_wanted: fn(&Node) -> bool| {
-        let manifests = tree.of(Class::Servers).chain(tree.of(Class::Topics));
+        let manifests = [Class::Servers, Class::Topics, Class::Script].into_iter().flat_map(|class| tree.of(class));
         let all = manifests.filter(|entry| own.contains(&normal(&entry.path))).flat_map(objects);
         BTreeSet::from_iter(all.filter(is_wanted).map(|resource| name(&resource)))
     };
-    let clusters = Vec::from_iter(owned.iter().map(|own| names(own, strimzi::is_kafka)));
+    let is_used = |name: &str| files.iter().chain(overlays).any(|file| file.text.contains(name));
+    let mut clusters = Vec::from_iter(owned.iter().map(|own| names(own, strimzi::is_kafka)));
+    // A template or a patch may decide the name, which then shows only in the rendered manifests.
+    for (deployment, names) in found.iter().zip(&mut clusters).take(MAX_TRIALS) {
+        if matches!(deployment.class, Class::Chart | Class::Kustomization) && names.iter().all(|it| !is_used(it)) {
+            let groups = Sorted::try_nodes(storage, &deployment.paths).groups.into_iter();
+            names.extend(groups.filter_map(|group| Some(group.called?.split_once('/')?.0.to_owned())));
+        }
+    }
     let mut known = Vec::from_iter(owned.iter().map(|own| names(own, topics::is_resource)));
 
     // The environments of a repository often use one name for their clusters, so the path decides among those.
@@ -71,7 +80,9 @@ pub(super) fn labelled(
 }
 
 fn objects(file: &Entry) -> impl Iterator<Item = Node> {
-    node::documents_of_topics(&file.text).unwrap_or_default().into_iter().flat_map(describe::objects)
+    // A script pipes its manifests to `kubectl`.
+    let piped = if file.class == Class::Script { scripts::as_description(&file.text) } else { None };
+    node::documents(piped.as_deref().unwrap_or(&file.text)).unwrap_or_default().into_iter().flat_map(describe::objects)
 }
 
 fn name(resource: &Node) -> String {

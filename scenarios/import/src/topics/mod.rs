@@ -41,6 +41,7 @@ use super::properties::Property;
 use super::{Answers, Findings, ImportError, Place, Remark};
 use crate::assemble::several::File;
 use crate::census::evidence::{Evidence, Import};
+use crate::terraform::owner::{Claim, Identity, PossibleTopic};
 
 /// A topic as a file describes it.
 #[derive(Clone, Debug, Default)]
@@ -75,6 +76,21 @@ impl Declared {
     fn place(&self) -> Place<'_> {
         Place { file: &self.file, line: self.line }
     }
+
+    /// Returns the MSK clusters that may have it, or `None` if it is not Terraform's or the input has no such cluster.
+    fn candidates(&self, clusters: &[Identity]) -> Option<Vec<usize>> {
+        let claim = self.owner.as_ref()?.claim.as_ref()?;
+        (!clusters.is_empty() || *claim == Claim::Foreign).then(|| claim.candidates(clusters))
+    }
+
+    fn as_possible(&self) -> PossibleTopic {
+        PossibleTopic {
+            place: format!("{}:{}", self.file, self.line),
+            problem: format!("the topic {} may belong to this cluster or to another", self.name),
+            factor: self.factor.or(self.open_factor.map(|_| 1)).map(|factor| factor.to_string()),
+            properties: self.properties.iter().map(|it| (it.key.clone(), it.value.clone())).collect(),
+        }
+    }
 }
 
 /// Returns the place of the first topic and the names of all.
@@ -98,6 +114,8 @@ pub(super) struct Topics {
     declared: Vec<Declared>,
     /// The `Kafka` resources in the same files.
     clusters: Vec<Cluster>,
+    /// The clusters that come from Terraform.
+    pub(super) msk_clusters: Vec<Identity>,
     /// The first line of each listing which shows that it lacks something.
     damage: Vec<Unread>,
     /// Whether they come from a running cluster, whose known brokers are all live.
@@ -118,7 +136,7 @@ pub fn apply_topics(import: &mut Import, files: &[File<'_>], answers: &Answers) 
     let mut topics = Topics::read(files, &[])?;
     let Import { scenario, censuses, remarks, .. } = import;
     let census = &mut censuses[scenario.cluster_ids().take_while(|id| *id != scenario.cluster_id).count()];
-    remarks.extend(topics.apply(Target { scenario, census, answers, evidence: None }, "topics", None, true)?);
+    remarks.extend(topics.apply(Target { scenario, census, answers, evidence: None }, "topics", None, &|_, _| true)?);
     remarks.extend(topics.finish());
     if !scenario.workload.named_topics.is_empty() {
         census.settle(REPLICATION_FACTOR);
@@ -151,23 +169,31 @@ impl Topics {
     }
 
     /// Gives a cluster its topics, if the files have any, and returns remarks. `called` is the cluster's
-    /// `name/namespace`. The first cluster also gets the topics that name no cluster. `label` starts the summary.
+    /// `name/namespace`. `is_nearest` says whether it is the cluster nearest to a file, either of all or of those with
+    /// its name. `label` starts the summary.
     pub(super) fn apply(
         &mut self,
         mut target: Target<'_>,
         label: &str,
         called: Option<&str>,
-        is_first: bool,
+        is_nearest: &dyn Fn(&str, bool) -> bool,
     ) -> Result<Vec<Remark>, Vec<ImportError>> {
         let cluster = self.clusters.iter().find(|cluster| Some(cluster.called().as_str()) == called);
+        let msk = target.evidence.and_then(|evidence| evidence.msk.as_ref());
+        let index = msk.and_then(|msk| self.msk_clusters.iter().position(|it| *it == msk.identity));
         let is_own = |topic: &mut Declared| match (&topic.owner, cluster) {
-            (Some(owner), Some(cluster)) => cluster.manages(owner),
-            (Some(_), None) => is_first && self.clusters.is_empty(),
-            (None, _) => is_first,
+            _ if topic.candidates(&self.msk_clusters).is_some() => {
+                index.is_some_and(|index| topic.candidates(&self.msk_clusters) == Some(vec![index]))
+            }
+            (Some(owner), Some(cluster)) => cluster.manages(owner) && is_nearest(&topic.file, true),
+            (Some(_), None) => self.clusters.is_empty() && is_nearest(&topic.file, false),
+            (None, _) => is_nearest(&topic.file, false),
         };
         let own: Vec<Declared> = self.declared.extract_if(.., is_own).collect();
         let mut findings = Findings::default();
-        check_single_owner(&own, &mut findings);
+        if msk.is_none() {
+            check_single_owner(&own, &mut findings);
+        }
         let summary =
             findings.errors.is_empty().then(|| fit::apply(own, &mut target, label, self.is_live, &mut findings));
         if !findings.errors.is_empty() {
@@ -180,7 +206,7 @@ impl Topics {
                 .entry(found.what.setting.clone())
                 .or_insert_with(|| format!("{}:{}", found.file, found.line));
         }
-        for unread in self.damage.drain(..) {
+        for unread in self.damage.extract_if(.., |unread| is_nearest(&unread.place, false)) {
             target.census.add_unread(unread);
         }
         target.scenario.add_not_simulated(findings.not_simulated.iter().map(|found| found.what.clone()).filter(
@@ -189,11 +215,30 @@ impl Topics {
                 !scenario_knows(&what.setting)
             },
         ));
-        Ok(summary.into_iter().flatten().chain(findings.remarks_with_omissions()).collect())
+        let mut remarks = Vec::from_iter(summary.into_iter().flatten().chain(findings.remarks_with_omissions()));
+
+        let may_be_own =
+            |topic: &&Declared| topic.candidates(&self.msk_clusters).zip(index).is_some_and(|(all, it)| all.contains(&it));
+        let possible = self.declared.iter().filter(may_be_own).map(Declared::as_possible);
+        let mut reported = BTreeSet::new();
+        for topic in possible.chain(msk.into_iter().flat_map(|msk| msk.topics.iter().cloned())) {
+            // Thousands of topics share a few values, and one remedy covers each.
+            if let Some(unread) = topic.unread(target.scenario, target.census, target.answers)
+                && reported.insert((unread.best.clone(), unread.worst.clone()))
+            {
+                remarks.push(Remark::unread(&unread));
+                target.census.add_unread(unread);
+            }
+        }
+        Ok(remarks)
     }
 
     /// Returns the remarks about the files, and about the topics that no cluster has taken.
     pub(super) fn finish(mut self) -> Vec<Remark> {
+        let of_msk = Vec::from_iter(self.declared.extract_if(.., |topic| topic.candidates(&self.msk_clusters).is_some()));
+        if let Some((place, names)) = named(&of_msk) {
+            self.findings.not_imported(place, format_args!("topics of other or unknown clusters: {names}"));
+        }
         if let Some(first) = self.declared.first() {
             let names = first_few(&self.declared.iter().map(|topic| &topic.name).collect::<Vec<_>>());
             let text = format_args!("topics of other clusters (see `strimzi.io/cluster` and the namespace): {names}");

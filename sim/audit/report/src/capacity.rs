@@ -51,7 +51,7 @@ pub(super) fn evaluate(all: &Scenario, clusters: &[Cluster], goal: &Goal, given:
     let covers_sites = goal.survive.iter().any(|kind| matches!(kind, Kind::SiteLost | Kind::SiteIsolated));
 
     let mut evaluated = Vec::new();
-    for (cluster, id) in clusters.iter().zip(all.cluster_ids()) {
+    for (cluster, id) in clusters.iter().zip(all.cluster_ids()).filter(|(it, _)| !it.subject.census.is_assumed) {
         let name =
             if cluster.name.is_empty() { "replication".to_owned() } else { format!("replication in {}", cluster.name) };
         let capacity = Capacity::of_cluster(&cluster.subject, &cluster.analysis.layout, &load(id));

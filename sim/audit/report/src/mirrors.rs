@@ -134,7 +134,7 @@ pub(super) fn covers_sites(goal: &Goal) -> bool {
 /// A pair of clusters does not support a failover, or the pool was interrupted.
 pub(super) fn failovers(
     scenario: &Scenario,
-    clusters: &[Cluster],
+    clusters: &[&Cluster],
     goal: &Goal,
     traffic: Option<Traffic>,
     seeds: &Range<u64>,
@@ -149,7 +149,7 @@ pub(super) fn failovers(
             continue;
         }
 
-        let [source, target] = [mirror.from, mirror.to].map(|id| &clusters[usize::from(id.0)]);
+        let [source, target] = [mirror.from, mirror.to].map(|id| clusters[usize::from(id.0)]);
         let refuse = |why: String| Error::Input(format!("mirror {}: {why}", scenario.name_of_mirror(mirror)));
         // A mirror that falls behind has no RPO to measure. The light load still gives its RTO.
         let keeps_up = traffic.is_none_or(|traffic| mirror_keeps_up(scenario, mirror, source, &traffic));

@@ -64,6 +64,8 @@ pub(super) struct Context<'a> {
     pub check: Option<Pending<'a>>,
     /// The remarks about the input files.
     pub notes: &'a str,
+    /// The assumptions about clusters that no file describes.
+    pub assumed: &'a [String],
 }
 
 /// Runs the plan and prints its report as text. `again` is the command line shown for repeating the run. Returns `None`
@@ -74,7 +76,7 @@ pub(super) struct Context<'a> {
 pub(super) fn print_text(
     (origin, plan): (&dyn Origin, &Plan),
     again: &RepeatCommand,
-    Context { mut check, notes }: Context<'_>,
+    Context { mut check, notes, assumed }: Context<'_>,
     flags: &RunFlags,
     gates: &Gates,
     out: &mut impl Write,
@@ -113,6 +115,7 @@ pub(super) fn print_text(
     }
     if !quiet || report.result.status() != Status::Pass {
         reruns::print_opening(&summary, &finished, &report.result, verbose, out)?;
+        assumed.iter().try_for_each(|guess| print_row("Assumed", guess.clone(), out))?;
         if let Some(pending) = check.as_ref().filter(|_| budget.runs > 0 && !quiet) {
             print_row("Check", pending.checked.report.first_line(), out)?;
         }
@@ -182,6 +185,7 @@ fn print_row(label: &str, text: String, out: &mut impl Write) -> Result<(), Fail
 /// The output cannot be written.
 pub(super) fn print_json(
     (origin, plan): (&dyn Origin, &Plan),
+    assumed: &[String],
     flags: &RunFlags,
     gates: &Gates,
     out: impl Write,
@@ -213,6 +217,9 @@ pub(super) fn print_json(
     let summary = Summary::new(plan, &finished, &report.timeline).headline(result);
     let mut line =
         json!({"type": "headline", "status": result.status(), "headline": result.headline(), "summary": summary});
+    if !assumed.is_empty() {
+        line["assumptions"] = json!(assumed);
+    }
     if let Some(code) = &result.code {
         line["kafka_code"] = json!(code);
         line["kafka_log"] = json!(log_file);
