@@ -128,7 +128,7 @@ pub fn files(
 ) -> Result<ImportedCluster, Vec<ImportError>> {
     let mut findings = Findings::default();
     let mut read = |files: &[(&str, &str)]| -> Vec<Source> {
-        files.iter().map(|(file, text)| Source::read(file, text, &mut findings)).collect()
+        files.iter().map(|(file, text)| properties::script::source(file, text, &mut findings)).collect()
     };
     let brokers = read(brokers);
     let ensemble = read(ensemble);

@@ -3,16 +3,19 @@
 //! This module turns each service into a [`Container`].
 //!
 //! - [`project`] loads a project's files, with their overrides and includes.
+//! - [`launch`] collects a service's command and mounts.
 //! - [`variables`] reads env files and expands `${NAME}`.
 //! - [`hosts`] joins the projects of several hosts into one cluster.
 //! - [`scripts`] restates a script that starts containers as a Compose file or as manifests.
 
 pub(crate) mod hosts;
+mod launch;
 pub(crate) mod project;
 pub(crate) mod scripts;
 pub(crate) mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use faultline_scenario::yaml::node::{Key, Node, Value};
 
@@ -24,6 +27,7 @@ use crate::assemble::several::File;
 use crate::container::built::Built;
 use crate::container::command;
 use crate::container::images::Image;
+use crate::container::launch::{Word, joined};
 use crate::input::describe::Lines;
 use crate::kubernetes::scheduling::Constraints;
 use crate::mirror_maker::copies::{Other, Replicator};
@@ -52,7 +56,7 @@ pub(super) fn read(
     findings: &mut Findings,
 ) -> (Vec<Source>, Vec<Source>, Vec<Replicator>, Lines) {
     let Services { mut containers, aliases, replicators, lines } = read_services(files, read_file, findings);
-    assign_property_files(&mut containers, own, findings);
+    assign_property_files(&mut containers, own, read_file, findings);
     let (brokers, servers) = sources(&containers, &aliases, findings);
     (brokers, servers, replicators, lines)
 }
@@ -178,15 +182,14 @@ impl<'a> Reader<'a, '_> {
         let text = |field: &str| text_of(layers, field).map(|text| fill(text, &self.variables));
         let image = Image::new(text("image").unwrap_or_default());
         let builders: Vec<&Node> = layers.iter().copied().chain(self.builder(layers)).collect();
-        let built = Built::find(&builders, &image, &self.variables, self.read_file);
+        let built = Built::find(self.project.name(), &builders, &image, &self.variables, self.read_file);
         let image = built.as_ref().and_then(Built::base).unwrap_or(image);
         let deployed = layers.iter().find_map(|node| node.get("deploy")?.text("replicas"));
         let replicas = deployed.map(|count| fill(count, &self.variables)).or_else(|| text("scale"));
 
-        let mut environment = self.merged_environment(layers, built.as_ref(), line);
-        let entry = words_of(layers, "entrypoint");
-        let command = self.command(layers, entry.as_deref(), built.as_ref());
-        command::assign(&mut environment, &command, line);
+        let environment = self.merged_environment(layers, built.as_ref(), line);
+        let launch = self.launch(layers, built.as_ref(), &environment);
+        let command = self.command(layers, &launch.main.words, built.as_ref());
 
         if replicas.as_deref().is_some_and(has_placeholder) {
             self.unread.push((line, Hidden::SERVERS, format!("the number of replicas of `{name}` is a placeholder")));
@@ -203,12 +206,9 @@ impl<'a> Reader<'a, '_> {
             name: name.to_owned(),
             image,
             environment,
-            replaces_entry: entry.is_some(),
+            replaces_entry: words_of(layers, "entrypoint").is_some(),
             command,
-            prepared: String::new(),
-            mounted: None,
-            missing: None,
-            unread: Vec::new(),
+            launch: Rc::new(launch),
             replicas: Replicas::FromOne(replicas),
             is_counted: has_id,
             on_host: layers.iter().any(|node| node.text("network_mode") == Some("host")),
@@ -216,7 +216,7 @@ impl<'a> Reader<'a, '_> {
             region: None,
             // A restarted container keeps its files.
             is_ephemeral: false,
-            timers: None,
+            ..Container::default()
         };
 
         // Confluent's images regenerate the file, unless the command bypasses their entry script.
@@ -226,6 +226,7 @@ impl<'a> Reader<'a, '_> {
             container.mounted = self.mounted(layers, &container).or_else(|| self.copied(built.as_ref()?, &container));
             container.read_variables(self.findings);
         }
+        container.run_commands(self.read_file);
         if container.is_broker() {
             let signal = built.as_ref().and_then(|built| built.file.stop_signal.as_deref());
             let place = Place { file: self.project.name(), line };
@@ -258,15 +259,8 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Returns a service's entry point and command, followed by the scripts that they call.
-    fn command(&self, layers: &[&Node], entry: Option<&str>, built: Option<&Built>) -> String {
-        // A service's own entry point discards both `ENTRYPOINT` and `CMD` of its image.
-        let (entry, default_command) = match (entry, built) {
-            (Some(entry), _) => (entry, ""),
-            (None, Some(built)) => (built.file.entry.as_str(), built.file.command.as_str()),
-            (None, None) => ("", ""),
-        };
-        let own = words_of(layers, "command");
-        let mut command = fill(&[entry, own.as_deref().unwrap_or(default_command)].join(" "), &self.variables);
+    fn command(&self, layers: &[&Node], words: &[Word], built: Option<&Built>) -> String {
+        let mut command = joined(words);
 
         // A user script may start the server.
         let called = command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".sh"));

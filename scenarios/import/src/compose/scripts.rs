@@ -121,7 +121,8 @@ fn service(words: &[String]) -> Option<(String, Value)> {
 
     let image = rest.next()?;
     service["image"] = json!(image);
-    let command: Vec<&str> = rest.collect();
+    // Compose would fill in the variables, which are those of the container's shell.
+    let command: Vec<String> = rest.map(|word| word.replace('$', "$$")).collect();
     if !command.is_empty() {
         service["command"] = json!(command);
     }

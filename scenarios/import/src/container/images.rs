@@ -5,6 +5,7 @@ use faultline_types::zk::release::ZooKeeperRelease;
 
 use crate::AnyKafka;
 use crate::properties::release::Named;
+use crate::setup::paths;
 
 /// Confluent Platform versions, each with its Kafka version.
 const CONFLUENT: &[(&str, &str)] = &[
@@ -160,6 +161,26 @@ impl Image {
     /// Whether the image applies variables on top of an existing configuration file.
     pub(crate) fn merges(&self) -> bool {
         self.is_of("wurstmeister") || self.is_of("debezium")
+    }
+
+    /// Whether the entry point that `argv` starts may take the server's settings from the file at `path`.
+    pub(super) fn reads(&self, path: &str, argv: &[String]) -> bool {
+        if self.is_confluent() {
+            // `run` generates the file from its template, and `launch` uses it as it is.
+            let is_launch = argv.first().is_some_and(|program| program.ends_with("/launch"));
+            let (dir, end) = if is_launch { ("/etc/kafka/", "") } else { ("/etc/confluent/docker/", ".template") };
+            return ["kafka", "zookeeper"].iter().any(|name| path == format!("{dir}{name}.properties{end}"));
+        }
+
+        let dirs: &[&str] = if self.is_apache_kafka() {
+            &["/mnt/shared/config/", "/etc/kafka/docker/"]
+        } else if self.is_own() || !path.starts_with('/') {
+            &[""]
+        } else {
+            &["/conf/", "/config/"]
+        };
+        let is_named = [".properties", ".cfg"].iter().any(|end| path.ends_with(end)) && paths::is_configuration(path);
+        is_named && dirs.iter().any(|dir| path.contains(dir))
     }
 
     /// Returns the image's default ZooKeeper settings.

@@ -4,30 +4,40 @@
 //!
 //! - [`images`] has the versions and defaults of well-known images, and [`programs`] classifies others by name.
 //! - [`built`] finds the Dockerfile of a custom image, and [`dockerfile`] parses it.
-//! - [`command`] analyses the command, and [`written`] extracts the properties that a script writes.
+//! - [`command`] recognises the programs in a command.
+//! - [`launch`] describes a container's commands and mounts, and [`files`] finds the files that the commands use.
+//! - [`run`] runs the commands in the interpreter, and [`outcome`] turns the result into the server's settings.
 //! - [`zookeeper_variables`] translates environment variables to lines of `zoo.cfg`.
 
 pub(crate) mod built;
 pub(crate) mod command;
+#[cfg(test)]
+mod command_tests;
 mod dockerfile;
+mod files;
 #[cfg(test)]
 mod image_tests;
 pub(crate) mod images;
+pub(crate) mod launch;
+mod outcome;
 pub(crate) mod programs;
+mod run;
 #[cfg(test)]
 mod tests;
-pub(crate) mod written;
 pub(crate) mod zookeeper_variables;
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::rc::Rc;
 
 use faultline_scenario::supervisor::Timers;
 
 use self::images::Image;
+use self::launch::Launch;
+use self::outcome::Outcome;
 use self::zookeeper_variables::{camel_case, server_line};
 use super::properties::Property;
-use super::{Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written};
+use super::{Beside, Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written};
 use crate::assemble::kraft;
 use crate::assemble::several::File;
 use crate::census::statements::Setting;
@@ -36,11 +46,12 @@ use crate::kubernetes::scheduling::{self, Constraints, Set, Site};
 use crate::properties::brokers::is_modelled;
 use crate::properties::listeners::Known;
 use crate::properties::release::Named;
+use crate::properties::script::is_script;
 use crate::properties::source::{Source, has_placeholder, with_variables};
 use crate::remarks::findings::{Hidden, not_simulated};
 
 /// A container, or a set of identical replicas.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Container {
     /// The file that describes it.
     pub(super) file: String,
@@ -49,10 +60,14 @@ pub(super) struct Container {
     pub(super) image: Image,
     /// Name, value and line of each variable.
     pub(super) environment: Vec<(String, String, usize)>,
-    /// The command that replaces or is passed to the image's entry point. Empty if the image's default runs.
+    /// The text of the command and of the scripts that it calls, in which programs are recognised by their names.
     pub(super) command: String,
-    /// Scripts that run before the command and may also write configuration.
-    pub(super) prepared: String,
+    /// The commands that run up to the start of the server.
+    pub(super) launch: Rc<Launch>,
+    /// Their effect on each replica, or one for all. Empty if none has run.
+    pub(super) outcomes: Rc<[Outcome]>,
+    /// The one of `outcomes` that `environment` and `mounted` reflect.
+    pub(super) outcome: Outcome,
     /// Whether `command` replaces the image's entry point.
     pub(super) replaces_entry: bool,
     /// The user's file that is mounted as the process's configuration, if any.
@@ -109,6 +124,7 @@ impl Replicas {
 }
 
 /// A configuration file mounted into a container.
+#[derive(Clone)]
 pub(super) struct Mounted {
     /// Line of the mount declaration.
     pub(super) line: usize,
@@ -180,7 +196,12 @@ pub(super) const UNUSED_PROPERTY_FILE: &str = "the brokers and ZooKeeper servers
      unused; leave it out";
 
 /// Assigns property files to the containers whose settings are inside their image or in a missing ConfigMap.
-pub(super) fn assign_property_files(containers: &mut [Container], files: &[File<'_>], findings: &mut Findings) {
+pub(super) fn assign_property_files(
+    containers: &mut [Container],
+    files: &[File<'_>],
+    read_file: Beside<'_>,
+    findings: &mut Findings,
+) {
     for of in [Kind::Broker, Kind::Ensemble] {
         let is_mounted = |name: &str| {
             let mut mounted = containers.iter().filter_map(|container| container.mounted.as_ref());
@@ -203,17 +224,25 @@ pub(super) fn assign_property_files(containers: &mut [Container], files: &[File<
             findings.error(Place { file, line: 1 }, UNUSED_PROPERTY_FILE);
         }
 
-        // A script passed together with a property file edits that file before the server starts.
-        let has_file = files.iter().any(|(_, text)| !written::is_script(text));
+        // Scripts run before the server starts, and edit the property file if there is one.
         let (scripts, files): (Vec<&File<'_>>, Vec<_>) =
-            files.into_iter().partition(|(_, text)| has_file && written::is_script(text));
-
-        // The last file also applies to all remaining containers.
-        let files = files.iter().chain(std::iter::repeat_n(files.last(), open.len()).flatten());
-        for (container, (name, text)) in open.iter_mut().zip(files) {
-            container.mounted =
-                Mounted::read(container.line, name, text, findings).map(|mounted| Mounted { merges, ..mounted });
-            container.prepared.extend(scripts.iter().flat_map(|(_, script)| ["\n", script]));
+            files.into_iter().partition(|(name, text)| is_script(name, text));
+        let owned = |(name, text): &&File<'_>| ((*name).to_owned(), (*text).to_owned());
+        for (index, container) in open.iter_mut().enumerate() {
+            // The last file also applies to all remaining containers.
+            let file = files.get(index).or(files.last());
+            let launch = Rc::make_mut(&mut container.launch);
+            if let Some((name, text)) = file {
+                launch.given_file = file.map(owned);
+                launch.given_scripts = scripts.iter().map(owned).collect();
+                container.mounted =
+                    Mounted::read(container.line, name, text, findings).map(|mounted| Mounted { merges, ..mounted });
+            } else if let Some(script) = scripts.get(index).or(scripts.last()) {
+                launch.given_scripts = vec![owned(script)];
+            } else {
+                continue;
+            }
+            container.run_commands(read_file);
         }
     }
 }
@@ -233,7 +262,8 @@ pub(super) fn sources(
         let names = local.flat_map(|other| other.replicas.names(&other.name).into_iter().chain([other.name.clone()]));
         let aliases = &names.map(|name| (name.clone(), container.qualified(&name))).chain(aliases.clone()).collect();
         if container.is_broker() || container.is_zookeeper() {
-            container.report_limits(findings);
+            findings.replicas(Place { file: &container.file, line: container.line }, container.replicas.count());
+            container.report_commands(findings);
             for (line, hidden, problem) in &container.unread {
                 if container.is_broker() || *hidden == Hidden::SERVERS {
                     container.report_unread(*line, *hidden, problem, findings);
@@ -242,11 +272,11 @@ pub(super) fn sources(
         }
 
         if container.is_broker() {
-            let source = Source { is_counted: container.is_counted, ..container.broker(aliases) };
             for (ordinal, name) in container.machines().into_iter().enumerate() {
                 let machine = if container.on_host { None } else { Some(name) };
                 let site = sites[ordinal].clone();
-                let mut source = Source { machine, site, ..source.clone() };
+                let is_counted = container.is_counted;
+                let mut source = Source { machine, site, is_counted, ..container.replica(ordinal).broker(aliases) };
                 // If the rack is a placeholder, assume that a script reads it from the Kubernetes node on which the pod
                 // runs.
                 if source.option("broker.rack").is_some_and(|rack| has_placeholder(&rack.value)) {
@@ -298,19 +328,21 @@ fn set_id_from_ordinal(container: &Container, ordinal: usize, source: &mut Sourc
     // A custom image may also replace the id in a file that all of its pods share.
     let is_replaced = matches!(container.replicas, Replicas::Ordinals { count: 2.., .. })
         && container.image.is_own()
-        && container.mounted.is_some();
+        && container.mounted.is_some()
+        && !container.numbers_its_pods();
     let is_id = |property: &&mut Property| {
         matches!(property.key.as_str(), "broker.id" | "node.id")
             && (is_replaced || has_placeholder(&property.value) || is_word(&property.value))
     };
 
+    // The id may be offset from the ordinal, which the list of voters then shows.
+    let pod = format!("{}-{ordinal}", container.name);
+    let voters = source.option("controller.quorum.voters").map_or("", |voters| &voters.value);
+    let mut voters = voters.split(',').filter_map(|voter| voter.trim().split_once('@'));
+    let listed = voters.find(|(_, address)| address.split(['.', ':']).next() == Some(&pod));
+    let own = listed.and_then(|(id, _)| id.parse().ok()).unwrap_or(ordinal);
     for id in source.properties.iter_mut().filter(is_id) {
-        let offset = if has_placeholder(&id.value) {
-            command::added(&id.value)
-        } else {
-            command::ordinal_offset_in_script(&format!("{}\n{}", container.prepared, container.command))
-        };
-        id.value = (ordinal + offset).to_string();
+        id.value = own.to_string();
     }
 }
 
@@ -516,7 +548,7 @@ impl Container {
             name.contains("LISTENERS") && is_address || name.contains("ADVERTISED_HOST")
         };
         let is_tool = command::runs_tool(&self.command) || command::is_shell(&self.command) || self.replaces_entry;
-        is_tool && !command::starts_server(&self.command) && !self.environment.iter().any(listens)
+        is_tool && !self.starts_server() && !self.environment.iter().any(listens)
     }
 
     fn report_unread(&self, line: usize, hidden: Hidden, problem: &str, findings: &mut Findings) {
@@ -532,29 +564,13 @@ impl Container {
         }
     }
 
-    fn report_limits(&self, findings: &mut Findings) {
-        let place = Place { file: &self.file, line: self.line };
-        findings.replicas(place, self.replicas.count());
-        if [&self.prepared, &self.command].iter().any(|script| script.matches('=').count() > written::MAX_PROPERTIES) {
-            findings.limit(
-                place,
-                format_args!("only the first {} assignments of a command are read", written::MAX_PROPERTIES),
-            );
-        }
+    fn starts_server(&self) -> bool {
+        self.outcome.starts.is_some() || command::starts_server(&self.command)
     }
 
-    /// Returns the properties that scripts write and those of `kafka-server-start.sh FILE --override NAME=VALUE ...`,
-    /// with the container's variables expanded.
-    fn overrides(&self) -> Vec<Property> {
-        let variables = variables::of(&self.environment);
-        let option = |(key, value): (String, String)| Property {
-            line: self.line,
-            key,
-            value: variables::fill(&value, &variables),
-        };
-        let scripts = [&self.prepared, &self.command];
-        let written = scripts.into_iter().flat_map(|script| written::options(script));
-        written.chain(command::overrides(&self.command)).map(option).collect()
+    /// Whether its commands write one of these properties to a file of the image.
+    fn writes(&self, keys: &[&str]) -> bool {
+        keys.iter().any(|key| self.outcome.written.option(key).is_some())
     }
 
     /// Whether it is a KRaft node. That is the default for the `apache/kafka` image.
@@ -569,7 +585,9 @@ impl Container {
         ];
         let own = ["KAFKA_CFG_NODE_ID", "NODE_ID", "NODE_ROLE"];
         let is_shipped = self.image.is_apache_kafka() || self.image.is_kafka() && self.has(&own);
-        (self.has(&quorum) || is_shipped || self.is_own_kraft()) && !self.connects()
+        let is_written =
+            self.writes(&["process.roles", "controller.quorum.voters", "controller.quorum.bootstrap.servers"]);
+        (self.has(&quorum) || is_written || is_shipped || self.is_own_kraft()) && !self.connects()
     }
 
     /// Whether it has a custom image that only its name or `CLUSTER_ID` identifies as a KRaft node.
@@ -585,7 +603,7 @@ impl Container {
         self.has(&connect)
             || self.image.is_kafka() && self.has(&["ZOOKEEPER_CONNECT"])
             || self.environment.iter().any(|(name, value, _)| self.is_own_connect(name) && !value.is_empty())
-            || self.overrides().iter().any(|property| property.key == "zookeeper.connect")
+            || self.writes(&["zookeeper.connect"])
     }
 
     /// Whether `variable` is a custom image's name for `zookeeper.connect`.
@@ -611,7 +629,7 @@ impl Container {
         };
         [self.image.program(), &self.name].into_iter().any(programs::is_kafka_companion)
             && self.mounted.is_none()
-            && !command::starts_server(&self.command)
+            && !self.starts_server()
             && !self.environment.iter().any(is_broker_variable)
     }
 
@@ -642,6 +660,7 @@ impl Container {
             || self.image.is_zookeeper()
             || self.has(&["ZOO_MY_ID", "ZOO_SERVERS", "ZOOKEEPER_CLIENT_PORT"])
             || command::starts_zookeeper(&self.command)
+            || self.outcome.starts == Some(Kind::Ensemble)
             || self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Ensemble)
     }
 
@@ -661,8 +680,9 @@ impl Container {
     /// Returns the effective configuration: the mounted file, with variables on top if the image merges them, or the
     /// variables alone.
     fn source(&self, own: Vec<Property>, aliases: &BTreeMap<String, String>) -> Source {
+        let merges = |mounted: &Mounted| mounted.merges || self.image.merges() && self.outcome.starts.is_none();
         let mut source = match &self.mounted {
-            Some(mounted) if (mounted.merges || self.image.merges()) && !own.is_empty() => {
+            Some(mounted) if merges(mounted) && !own.is_empty() => {
                 let at_mount = |property: &Property| Property { line: mounted.line, ..property.clone() };
                 let mut properties: Vec<Property> = self.filled(mounted).properties.iter().map(at_mount).collect();
                 properties.extend(own);
@@ -674,13 +694,11 @@ impl Container {
                 let ids = ["broker.id", "node.id"].into_iter().filter(|key| source.value(key).is_none());
                 let ids = ids.filter_map(|key| own.iter().rfind(|property| property.key == key).cloned());
                 source.properties.extend(ids.collect::<Vec<_>>());
-                if mounted.kind == Kind::Broker {
-                    source.properties.extend(self.overrides());
-                }
                 source
             }
             None => Source::new(&self.file, self.line, own),
         };
+        self.add_written(&mut source);
         source.is_ephemeral = self.is_ephemeral;
         source.timers.clone_from(&self.timers);
         source.is_confluent_server = self.image.is_confluent_server();
@@ -731,17 +749,10 @@ impl Container {
         }
 
         // `KafkaDockerWrapper.prepareServerConfigs` uses the default file only if no variable sets a property.
-        let drops_shipped =
-            self.image.is_apache_kafka() && !properties.is_empty() && !command::starts_server(&self.command);
-        // Variables take precedence over unresolved values in scripts.
-        let is_given = |property: &Property| properties.iter().any(|known| known.key == property.key);
-        let written: Vec<Property> = self
-            .overrides()
-            .into_iter()
-            .filter(|property| !property.value.contains('$') || !is_given(property))
-            .collect();
-        properties.extend(written);
-        if !self.image.is_confluent() && self.mounted.is_none() && !drops_shipped {
+        let drops_shipped = self.image.is_apache_kafka() && !properties.is_empty() && !self.starts_server();
+        if let Some(shipped) = self.shipped() {
+            properties.splice(0..0, shipped);
+        } else if !self.image.is_confluent() && self.mounted.is_none() && !drops_shipped {
             // These images start from the file that Kafka ships.
             let shipped = [
                 ("offsets.topic.replication.factor", "1"),
@@ -764,18 +775,21 @@ impl Container {
             }
         }
 
+        Source { release: self.release(), known: self.known(), ..self.source(properties, aliases) }
+    }
+
+    /// Returns the version of Kafka, if the image or a variable names it.
+    fn release(&self) -> Option<Named> {
         let named = self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
         let tagged = self.image.kafka();
         let named = named.and_then(|(_, version, _)| Named::parse(version));
         // For a custom image, prefer the version in the variables, since the tag may be a build number.
-        let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
-        Source { release, known: self.known(), ..self.source(properties, aliases) }
+        if self.image.is_own() { named.or(tagged) } else { tagged.or(named) }
     }
 
     /// Returns how completely the files determine the broker's configuration.
     fn known(&self) -> Known {
-        let is_scripted =
-            [&self.command, &self.prepared].iter().any(|script| !script.trim().is_empty()) || self.replaces_entry;
+        let is_scripted = !self.launch.is_empty() || self.replaces_entry;
         if is_scripted || self.image.is_own() || self.missing.is_some() {
             Known::Roughly
         } else if self.image.is_confluent() && self.mounted.is_none() && matches!(self.replicas, Replicas::FromOne(_)) {
@@ -797,7 +811,7 @@ impl Container {
     /// Adds the images' KRaft defaults, which make a node a single-node cluster.
     fn complete(&self, properties: &mut Vec<Property>) {
         let mut add = |keys: &[&str], value: &dyn Fn(&[Property]) -> String| {
-            if !properties.iter().any(|property| keys.contains(&property.key.as_str())) {
+            if !properties.iter().any(|property| keys.contains(&property.key.as_str())) && !self.writes(keys) {
                 let value = value(properties);
                 properties.insert(0, Property { line: self.line, key: keys[0].to_owned(), value });
             }
@@ -812,7 +826,8 @@ impl Container {
                 // The image's start script lists all pods as voters.
                 return "${VOTERS}".to_owned();
             }
-            let id = known.iter().find(|property| matches!(property.key.as_str(), "node.id" | "broker.id"));
+            let known = self.outcome.written.options().chain(known);
+            let id = known.into_iter().find(|property| matches!(property.key.as_str(), "node.id" | "broker.id"));
             format!("{}@localhost:9093", id.map_or("1", |id| id.value.trim()))
         });
     }
@@ -828,9 +843,11 @@ impl Container {
         }
 
         properties.extend(self.environment.iter().flat_map(zookeeper_variables::properties));
-        if let Some((_, arguments)) = self.command.split_once("start-zookeeper") {
+        if let [program, arguments @ ..] = &self.outcome.argv[..]
+            && program.ends_with("start-zookeeper")
+        {
             // The script from the Kubernetes tutorial, which writes these options to `zoo.cfg`.
-            let options = arguments.split_whitespace().filter_map(|word| word.strip_prefix("--")?.split_once('='));
+            let options = arguments.iter().filter_map(|word| word.strip_prefix("--")?.split_once('='));
             let limits = options.filter(|(name, _)| ["tick_time", "init_limit", "sync_limit"].contains(name));
             properties.extend(limits.map(|(name, value)| property(&camel_case(name), value, self.line)));
         }

@@ -203,12 +203,14 @@ fn pods_of_a_set_have_numbers_whatever_their_own_scripts_are() {
 #[test]
 fn a_start_script_in_a_config_map_configures_the_broker() {
     let pod = "      volumes: [{name: run, configMap: {name: run}}, {name: settings, configMap: {name: settings}}]";
-    let set = stateful_set(2, "          command: [bash, /run/start.sh]", pod);
+    let container = "          command: [bash, /run/start.sh]
+          volumeMounts: [{name: run, mountPath: /run}, {name: settings, mountPath: /config}]";
+    let set = stateful_set(2, container, pod);
     let map = |name: &str, key: &str, text: &str| {
         let text: String = text.lines().map(|line| format!("    {line}\n")).collect();
         format!("---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: {name}}}\ndata:\n  {key}: |\n{text}")
     };
-    let script = "#!/bin/bash\necho \"broker.id=$((${HOSTNAME##*-}+5))\" >> /tmp/server.properties\nexec kafka-server-start.sh /tmp/server.properties --override num.partitions=7";
+    let script = "#!/bin/bash\ncp /config/server.properties /tmp/\necho \"broker.id=$((${HOSTNAME##*-}+5))\" >> /tmp/server.properties\nexec kafka-server-start.sh /tmp/server.properties --override num.partitions=7";
     let settings = "zookeeper.connect=zk:2181\nnum.partitions=2\nbroker.id=0";
     let text = format!("{set}{}{}", map("run", "start.sh", script), map("settings", "server.properties", settings));
     let imported = read(&text);

@@ -1,7 +1,5 @@
 //! Detects the kind of a file from its content.
 
-use std::borrow::Cow;
-
 use faultline_experiments::containers_started;
 use faultline_experiments::document::without_copy_artefacts;
 use faultline_scenario::yaml::node;
@@ -9,8 +7,8 @@ use faultline_scenario::yaml::node;
 use super::describe;
 use crate::ansible::{files, inventory, jinja};
 use crate::compose::scripts;
-use crate::container::written;
 use crate::kubernetes::helm;
+use crate::properties::script;
 use crate::terraform::show;
 use crate::{clients, is_terraform, is_topics, properties, setup};
 
@@ -56,6 +54,11 @@ pub fn is_yaml(file: &str) -> bool {
     [".yaml", ".yml", ".YAML", ".YML", PIPED_YAML].iter().any(|end| file.ends_with(end))
 }
 
+/// Whether a file has the extension of JSON.
+pub(crate) fn is_json(file: &str) -> bool {
+    std::path::Path::new(file).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"))
+}
+
 /// Whether a text is, or starts, the JSON of Kubernetes objects or of `terraform show`.
 pub(crate) fn is_rendered_json(text: &str) -> bool {
     let has_keys = || text.contains("\"apiVersion\"") && text.contains("\"kind\"") && text.contains("\"metadata\"");
@@ -72,9 +75,7 @@ pub fn is_setup(file: &str, script: &str) -> bool {
         // A listing may start with the command that printed it.
         Some(Kind::Topics) => true,
         Some(Kind::Description) => scripts::only_starts(script),
-        Some(Kind::Broker | Kind::Ensemble) if kind_of_options(file, script).is_some() => {
-            matches!(written::as_file(script), Cow::Owned(_)) || setup::kind(file, script).is_some()
-        }
+        Some(Kind::Broker | Kind::Ensemble) if !script::is_script(file, script) => false,
         // A drill may change an option before it restarts a broker.
         Some(Kind::Broker | Kind::Ensemble) => setup::names_a_node(script) || containers_started(script).1 == 0,
         _ => false,
@@ -98,7 +99,7 @@ pub fn kind(file: &str, text: &str) -> Option<Kind> {
     }
 }
 
-/// Like `kind`, but without interpreting scripts.
+/// Like `kind`, but a script has only the kind of the files that it writes.
 pub(crate) fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
     if is_terraform(file) || is_rendered_json(text) {
         return Some(Kind::Description);
@@ -111,18 +112,35 @@ pub(crate) fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
         return Some(if is_of_ansible { Kind::Deployment } else { Kind::Description });
     }
 
+    if is_json(file)
+        && !files::is_variables(file)
+        && let Some(kind) = kind_of_json(text)
+    {
+        return Some(kind);
+    }
     if scripts::as_description(text).is_some() {
         return Some(Kind::Description);
     }
     if inventory::is_ini(text) || files::is_variables(file) {
         return Some(Kind::Deployment);
     }
-    kind_of_options(file, text)
+    if script::is_script(file, text) { script::kind(file, text) } else { kind_of_options(file, text) }
 }
 
-/// Detects the kind of a property file, or of a script that contains one.
+/// Detects the formats that are usually YAML. Most JSON next to a cluster is neither, so only the content counts.
+fn kind_of_json(text: &str) -> Option<Kind> {
+    let [root] = &node::documents(text).ok()?[..] else { return None };
+    let is_service = |(_, service): &(node::Key, node::Node)| service.get("image").is_some();
+    if helm::is_values(root) || root.get("services").is_some_and(|all| all.entries().iter().any(is_service)) {
+        Some(Kind::Description)
+    } else {
+        inventory::is_yaml(root).then_some(Kind::Deployment)
+    }
+}
+
+/// Detects the kind of a property file.
 pub(crate) fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
-    let (properties, _) = properties::read(file, &written::as_file(text));
+    let (properties, _) = properties::read(file, text);
     let has = |keys: &[&str]| properties.iter().any(|property| keys.iter().any(|key| property.key.starts_with(key)));
     // `zookeeper-client.properties`, with which Kafka's tools reach ZooKeeper.
     let is_of_tools =

@@ -3,9 +3,10 @@
 use faultline_scenario::yaml::node::{self, Node, Value};
 
 use crate::compose::project::sibling_path;
-use crate::compose::{variables, words};
+use crate::compose::variables;
 use crate::container::Mounted;
 use crate::input::describe::Document;
+use crate::setup::{Origin, Text};
 use crate::{Beside, Findings, Place};
 
 /// Names of the kustomization file next to the manifests.
@@ -79,22 +80,27 @@ impl ConfigMaps {
         None
     }
 
-    /// Appends the scripts that a container's command calls to the command. Returns the commands and scripts of the
-    /// init containers.
-    pub(super) fn scripts(&self, pod: &Node, command: &mut String) -> String {
-        let first = items(pod, "initContainers")
-            .iter()
-            .map(|container| [words(container, "command"), words(container, "args")].join(" "));
-        let mut prepared = first.collect::<Vec<_>>().join("\n");
+    /// Returns the files that a volume's `configMap` provides, with their paths in the volume.
+    pub(super) fn files<'a>(&'a self, map: &'a Node) -> impl Iterator<Item = (&'a str, Text)> {
+        let entries = map.text("name").map_or(&[][..], |name| self.entries(name));
+        entries.iter().filter_map(|Entry { key, text, file, line }| {
+            let path = match items(map, "items") {
+                [] => key,
+                listed => listed.iter().find(|item| item.text("key") == Some(key))?.text("path")?,
+            };
+            Some((path, Text::standing(text, &Origin::new(file, *line))))
+        })
+    }
+
+    /// Appends the scripts that a container's command names to the command.
+    pub(super) fn with_scripts(&self, pod: &Node, mut command: String) -> String {
         let volumes = items(pod, "volumes").iter().filter_map(|volume| volume.get("configMap")?.text("name"));
         for Entry { key, text, .. } in volumes.flat_map(|name| self.entries(name)) {
-            // Configuration files are parsed separately.
-            let is_script = text.starts_with("#!") || key.ends_with(".sh");
-            for place in [&mut *command, &mut prepared].into_iter().filter(|place| is_script && place.contains(key)) {
-                place.extend(["\n", text]);
+            if (text.starts_with("#!") || key.ends_with(".sh")) && command.contains(key) {
+                command.extend(["\n", text]);
             }
         }
-        prepared
+        command
     }
 
     /// Searches the directory's other manifests for ConfigMaps that the pod uses and the given files lack.

@@ -1,9 +1,10 @@
 //! Imports Kubernetes manifests: the containers of StatefulSets and Deployments, and their ConfigMaps.
 //!
-//! This module reads plain workloads, with [`config_maps`]. [`strimzi`] and [`confluent`] read the operators'
-//! resources, and [`helm`] reads the values of charts. The other modules serve several of these readers:
+//! This module reads plain workloads, with [`config_maps`] and [`launch`]. [`strimzi`] and [`confluent`] read the
+//! operators' resources, and [`helm`] reads the values of charts. The other modules serve several of these readers:
 //!
 //! - [`fields`] tracks the fields that were read, and [`resources`] reports the resources and fields that were not.
+//! - [`releases`] knows what differs between the releases of Strimzi and of the charts.
 //! - [`scheduling`] derives sites from scheduling constraints, and [`pods`] replaces them with the zones of running
 //!   pods.
 
@@ -11,26 +12,29 @@ mod config_maps;
 pub(crate) mod confluent;
 pub(crate) mod fields;
 pub(crate) mod helm;
+mod launch;
 pub(crate) mod pods;
+pub(crate) mod releases;
 pub(crate) mod resources;
 pub(crate) mod scheduling;
 pub(crate) mod strimzi;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use faultline_scenario::yaml::node::Node;
 
 use self::config_maps::{ConfigMaps, items};
 use self::fields::Fields;
+use self::launch::Pod;
 use self::scheduling::Constraints;
-use super::compose::words;
 use super::container::{Container, Replicas, assign_property_files, sources};
 use super::{Beside, Findings, Kind, Place};
 use crate::assemble::several::File;
 use crate::compose::project::sibling_path;
 use crate::compose::variables::{self, Variables};
-use crate::container::command;
 use crate::container::images::Image;
+use crate::container::launch::joined;
 use crate::input::describe::Document;
 use crate::properties::source::{Source, has_placeholder};
 use crate::remarks::findings::Hidden;
@@ -80,21 +84,18 @@ pub(super) fn read(
         let replicas = if is_ordered { Replicas::Ordinals { count, first } } else { Replicas::FromOne(count) };
         let pod = pod_of(node);
         for (index, container) in items(pod, "containers").iter().enumerate() {
-            let mut environment = environment(container, &maps);
-            let command = [words(container, "command"), words(container, "args")].join(" ");
-            let mut command = expand_references(&command, &variables::of(&environment));
-            let prepared = maps.scripts(pod, &mut command);
-            command::assign(&mut environment, &command, container.at.line);
+            let namespace = resources::namespace(node);
+            let launch = Pod { spec: pod, file: document.file, namespace, maps: &maps }.launch(container);
 
             let mut container = Container {
                 file: document.file.to_owned(),
                 line: container.at.line,
                 name: name.to_owned(),
                 image: Image::new(container.text("image").unwrap_or_default().to_owned()),
-                environment,
+                environment: launch.main.environment.clone(),
                 replaces_entry: container.get("command").is_some(),
-                command,
-                prepared,
+                command: maps.with_scripts(pod, joined(&launch.main.words)),
+                launch: Rc::new(launch),
                 mounted: maps.mounted(pod, findings),
                 missing: maps.missing(pod).map(str::to_owned),
                 unread: unread(spec, container, &maps),
@@ -105,19 +106,20 @@ pub(super) fn read(
                 constraints: Constraints::read(document.file, pod, &fields),
                 region: None,
                 is_ephemeral: !has_persistent_volume(pod, container),
-                timers: None,
+                ..Container::default()
             };
             container.drop_regenerated_config();
             container.read_variables(findings);
+            container.run_commands(read_file);
             containers.push(container);
             origins.push((node, index));
-            pods.push((pod, resources::namespace(node)));
+            pods.push((pod, namespace));
         }
     }
 
     let made = if own.is_empty() { config_map_sources(&containers, read_file, findings) } else { Vec::new() };
     let made: Vec<File<'_>> = made.iter().map(|(file, text)| (file.as_str(), text.as_str())).collect();
-    assign_property_files(&mut containers, if own.is_empty() { &made } else { own }, findings);
+    assign_property_files(&mut containers, if own.is_empty() { &made } else { own }, read_file, findings);
 
     for (container, (node, index)) in containers.iter_mut().zip(origins) {
         if container.is_broker() {

@@ -4,6 +4,7 @@
 //! keeps line numbers.
 //!
 //! - [`source`] holds one process's properties, whichever format they came from.
+//! - [`script`] gets them from a script that is given in place of a property file.
 //! - [`brokers`], [`kraft_options`] and [`zoo_cfg`] turn sources into the models' configurations.
 //! - [`accepted`] translates values that only the real systems accept, and [`listeners`] validates listeners.
 //! - [`address`] parses hosts and ports, and [`release`] parses Kafka versions.
@@ -20,6 +21,7 @@ mod not_simulated_tests;
 #[cfg(test)]
 mod property_tests;
 pub(crate) mod release;
+pub(crate) mod script;
 pub(crate) mod source;
 pub(crate) mod zoo_cfg;
 

@@ -12,7 +12,6 @@ use super::release::Named;
 use crate::ansible::jinja;
 use crate::census::statements::Setting;
 use crate::compose::variables::{Variables, fill};
-use crate::container::written;
 use crate::kubernetes::scheduling::Site;
 use crate::mirror_maker::strimzi::ConnectCluster;
 use crate::remarks::findings::Hidden;
@@ -40,6 +39,10 @@ pub(crate) struct Source {
     pub(crate) is_colocated: bool,
     /// The Kafka version, if known.
     pub(crate) release: Option<Named>,
+    /// The guesses about its operator or chart, to print with a verdict.
+    pub(crate) guesses: Vec<String>,
+    /// Whether its rack follows its site, although no constraint spreads the brokers over the sites.
+    pub(crate) is_unspread: bool,
     /// Whether its logs end with its pod.
     pub(crate) is_ephemeral: bool,
     /// The timers of its supervisor, if the files describe one.
@@ -65,14 +68,8 @@ pub(crate) struct Source {
 impl Source {
     /// Parses a properties file.
     pub(crate) fn read(file: &str, text: &str, findings: &mut Findings) -> Self {
-        let (mut properties, errors) = properties::read(file, &written::as_file(text));
+        let (mut properties, errors) = properties::read(file, text);
         findings.errors.extend(errors);
-        if let Some(last) = properties.get(written::MAX_PROPERTIES - 1)
-            && written::is_script(text)
-        {
-            let what = format_args!("only the first {} options that a script writes are read", written::MAX_PROPERTIES);
-            findings.limit(Place { file, line: last.line }, what);
-        }
 
         report_template(file, text, &properties, findings);
         // Drop a template's loops and conditions, and properties whose name is a placeholder.
@@ -94,9 +91,8 @@ impl Source {
         }
 
         let is_standalone = jinja::is_template(text) && !text.contains("server.");
-        // In a template or script, conditions and commands determine which lines apply.
-        let is_plain =
-            !text.contains("{%") && !text.contains("<%") && !text.contains("{{") && !written::is_script(text);
+        // In a template, conditions determine which lines apply.
+        let is_plain = !text.contains("{%") && !text.contains("<%") && !text.contains("{{");
         let known = if is_plain { Known::Wholly } else { Known::Roughly };
         Self { is_standalone, known, ..Self::new(file, text.lines().count().max(1), properties) }
     }
@@ -115,6 +111,8 @@ impl Source {
             platform: Platform::default(),
             is_colocated: false,
             release: None,
+            guesses: Vec::new(),
+            is_unspread: false,
             is_ephemeral: false,
             timers: None,
             is_confluent_server: false,
@@ -165,9 +163,7 @@ fn report_template(file: &str, text: &str, properties: &[Property], findings: &m
         ["{{", "<%=", "${"].iter().any(|mark| line.starts_with(mark))
             && (line.contains("}=") || line.contains("} =") || line.contains(">=") || is_whole_line)
     };
-    if let Some(property) = properties.iter().find(is_computed)
-        && !written::is_script(text)
-    {
+    if let Some(property) = properties.iter().find(is_computed) {
         findings.unread(Place { file, line: property.line }, Hidden::Settings, "the name of this property is computed");
     }
 

@@ -216,6 +216,11 @@ impl<'a> Machines<'a> {
         self.store(Stored { host: host.to_owned(), path: path.to_owned(), text, is_written: true });
     }
 
+    /// Returns the files that were placed or written, with the latest last.
+    pub(super) fn written(&self) -> impl Iterator<Item = &Stored> {
+        self.files.iter().filter(|file| file.is_written)
+    }
+
     /// Returns the configuration files of the started servers, as they were at the start.
     pub(super) fn started(&self) -> &[Stored] {
         &self.started

@@ -28,7 +28,6 @@ use super::properties::Property;
 use super::{Beside, Findings, Kind, Place, kind_of_options};
 use crate::assemble::several::{File, Files};
 use crate::compose::project;
-use crate::container::written;
 use crate::properties::listeners::Known;
 use crate::properties::source::{Source, has_placeholder};
 use crate::supervisor::systemd;
@@ -43,7 +42,7 @@ const NODE_PROPERTIES: &[&str] =
 
 /// Returns whether a file is a shell script.
 pub(super) fn is_script((file, text): &File<'_>) -> bool {
-    written::is_script(text.trim_start_matches('\u{feff}')) || [".sh", ".bash"].iter().any(|end| file.ends_with(end))
+    text.trim_start_matches('\u{feff}').starts_with("#!") || [".sh", ".bash"].iter().any(|end| file.ends_with(end))
 }
 
 /// Returns the kind of server that a script configures, judging by the script alone.

@@ -29,7 +29,7 @@ pub(super) fn is_backup_or_template(path: &str) -> bool {
 }
 
 /// Resolves a path against a directory, and removes `.` and `..`.
-pub(super) fn within(dir: &str, path: &str) -> String {
+pub(crate) fn within(dir: &str, path: &str) -> String {
     let whole =
         if path.starts_with(['/', '~', '$']) || dir.is_empty() { path.to_owned() } else { format!("{dir}/{path}") };
     let mut parts: Vec<&str> = Vec::new();

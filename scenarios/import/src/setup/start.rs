@@ -1,8 +1,11 @@
 //! Runs the commands of a container, up to the start of its server or of its image's entry point.
 
-use super::{Machines, Origin, Text, shell};
+use std::collections::BTreeSet;
+
+use super::{Machines, Origin, Stored, Text, shell, shipped};
+use crate::properties::Property;
+use crate::properties::release::Named;
 use crate::properties::source::Source;
-use crate::{Findings, Kind, kind_of_options};
 
 /// A process that a container runs.
 pub(crate) enum Process {
@@ -42,7 +45,7 @@ pub(crate) struct Handover {
 
 /// Runs processes in order on the files of `machines`. Each has a shell of its own, and a handover ends the run.
 ///
-/// Afterwards, [`server`] and [`file`] return the configuration, and [`super::report_findings`] the remarks.
+/// Afterwards, [`started`] and [`written`] return the configuration, and [`super::report_findings`] the remarks.
 pub(crate) fn run(machines: &mut Machines<'_>, launch: &Launch<'_>, processes: &[Process]) -> Option<Handover> {
     processes.iter().find_map(|process| match process {
         Process::Script(text, origin) => shell::launch(machines, launch, text, origin),
@@ -58,14 +61,34 @@ pub(crate) fn place(machines: &mut Machines<'_>, path: &str, text: Text) {
     machines.place("", path, text);
 }
 
-/// Returns the configuration with which the last server of a kind was started, with its `--override`s. Settings that
-/// could not be read are reported to `findings`.
-pub(crate) fn server(machines: &Machines<'_>, kind: Kind, findings: &mut Findings) -> Option<Source> {
-    let started = machines.started().iter().rfind(|file| kind_of_options("", &file.text.plain()) == Some(kind))?;
-    Some(super::source(&started.text, findings))
+/// Returns the files with which servers were started, each with its `--override`s.
+pub(crate) fn started(machines: &Machines<'_>) -> Vec<Stored> {
+    machines.started().to_vec()
 }
 
-/// Returns the configuration in the file at `path`, as the processes have left it, for an entry point that reads it.
-pub(crate) fn file(machines: &mut Machines<'_>, path: &str, by: &Origin, findings: &mut Findings) -> Option<Source> {
-    Some(super::source(&machines.read("", path, by)?, findings))
+/// Returns the files that were placed or written, with the latest last.
+pub(crate) fn written(machines: &Machines<'_>) -> Vec<(String, Text)> {
+    machines.written().map(|file| (file.path.clone(), file.text.clone())).collect()
+}
+
+/// Removes the properties that are still as the distribution ships them, and returns them.
+pub(crate) fn take_shipped(source: &mut Source, release: Option<&Named>) -> Vec<Property> {
+    const FILES: [&str; 6] = [
+        "server.properties",
+        "kraft/server.properties",
+        "broker.properties",
+        "controller.properties",
+        "zookeeper.properties",
+        "zoo.cfg",
+    ];
+    let files =
+        Vec::from_iter(FILES.iter().flat_map(|path| [None, release].map(|of| shipped::file(path, of))).flatten());
+    let lines = BTreeSet::from_iter(files.iter().flat_map(|file| file.lines()));
+
+    // A later line with the same key comes from a command, whatever its value.
+    let mut keys = BTreeSet::new();
+    let is_shipped = |property: &mut Property| {
+        keys.insert(property.key.clone()) && lines.contains(format!("{}={}", property.key, property.value).as_str())
+    };
+    source.properties.extract_if(.., is_shipped).collect()
 }

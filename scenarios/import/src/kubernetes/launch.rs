@@ -1,0 +1,89 @@
+//! The commands and the mounts of a pod's containers.
+
+use faultline_scenario::yaml::node::Node;
+
+use super::config_maps::{ConfigMaps, items};
+use super::{environment, expand_references};
+use crate::compose::variables;
+use crate::container::launch::{Content, Launch, Mount, Process, Word};
+use crate::setup::{Origin, paths};
+
+/// A pod, with the file and the namespace of its workload.
+pub(super) struct Pod<'a> {
+    pub(super) spec: &'a Node,
+    pub(super) file: &'a str,
+    pub(super) namespace: &'a str,
+    pub(super) maps: &'a ConfigMaps,
+}
+
+impl Pod<'_> {
+    pub(super) fn launch(&self, container: &Node) -> Launch {
+        let mut init = Vec::from_iter(items(self.spec, "initContainers").iter().map(|init| self.process(init)));
+        // An init container leaves nothing behind but the files in its volumes.
+        init.retain(|process| process.mounts.iter().any(|mount| matches!(mount.content, Content::Volume { .. })));
+        Launch {
+            init,
+            main: self.process(container),
+            is_whole: container.get("command").is_some(),
+            ..Launch::default()
+        }
+    }
+
+    fn process(&self, container: &Node) -> Process {
+        let environment = environment(container, self.maps);
+        let known = variables::of(&environment);
+        let word = |node: &Node| {
+            let text = expand_references(node.scalar()?, &known);
+            Some(Word { text, origin: Origin::new(self.file, node.at.line) })
+        };
+        let words = ["command", "args"].iter().flat_map(|field| items(container, field)).filter_map(word).collect();
+
+        let of_field = |path: &'static str| {
+            let is_it = move |variable: &&Node| {
+                variable.get("valueFrom").and_then(|from| from.get("fieldRef")?.text("fieldPath")) == Some(path)
+            };
+            items(container, "env").iter().filter(is_it).filter_map(|variable| Some(variable.text("name")?.to_owned()))
+        };
+        let namespace = if self.namespace.is_empty() { "default" } else { self.namespace };
+        let is_unknown = |from: &Node| {
+            from.get("configMapRef")
+                .and_then(|map| map.text("name"))
+                .is_none_or(|name| self.maps.entries(name).is_empty())
+        };
+        Process {
+            words,
+            environment,
+            has_unknown_variables: items(container, "envFrom").iter().any(is_unknown),
+            pod_names: of_field("metadata.name").collect(),
+            supplied: of_field("metadata.namespace").map(|name| (name, namespace.to_owned())).collect(),
+            dir: container.text("workingDir").unwrap_or_default().to_owned(),
+            mounts: items(container, "volumeMounts").iter().flat_map(|mount| self.mounts(mount)).collect(),
+        }
+    }
+
+    /// Returns the directory of an entry of `volumeMounts`, and the files of its ConfigMaps.
+    fn mounts(&self, mount: &Node) -> Vec<Mount> {
+        let (Some(name), Some(target)) = (mount.text("name"), mount.text("mountPath")) else { return Vec::new() };
+        let (target, part) = (paths::within("/", target), mount.text("subPath").unwrap_or_default());
+        let volume = items(self.spec, "volumes").iter().find(|volume| volume.text("name") == Some(name));
+        let Some(volume) =
+            volume.filter(|it| ["configMap", "projected", "secret"].iter().any(|kind| it.get(kind).is_some()))
+        else {
+            return vec![Mount { target, content: Content::Volume { name: name.to_owned(), path: part.to_owned() } }];
+        };
+
+        let mut mounts = vec![Mount { target: target.clone(), content: Content::Unknown }];
+        let projected = volume.get("projected").map_or(&[][..], |projected| items(projected, "sources"));
+        for map in projected.iter().chain([volume]).filter_map(|source| source.get("configMap")) {
+            for (path, text) in self.maps.files(map) {
+                let rest = match path.strip_prefix(part) {
+                    Some(rest) if part.is_empty() || rest.is_empty() || rest.starts_with('/') => rest,
+                    _ => continue,
+                };
+                let target = paths::within(&target, rest.trim_start_matches('/'));
+                mounts.push(Mount { target, content: Content::File(text) });
+            }
+        }
+        mounts
+    }
+}
