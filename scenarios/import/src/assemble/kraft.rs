@@ -104,7 +104,9 @@ pub(crate) fn import(
         kraft_options::use_defaults(node, rules);
     }
 
-    let Options { of_brokers: config, of_controllers, misplaced } = kraft_options::read(&nodes, rules, &mut findings);
+    let has_version = release.is_some() || answers.kafka.is_some();
+    let Options { of_brokers: config, of_controllers, misplaced } =
+        kraft_options::read(&nodes, rules, has_version, &mut findings);
     if let Some(node) = nodes.first()
         && release.is_none()
         && misplaced.iter().any(|found| found.option == MIN_ISR)

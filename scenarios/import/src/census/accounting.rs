@@ -73,19 +73,31 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
         stated.extend(own.into_iter().map(|statement| Stated { file, statement }));
     }
     stated.retain(|found| !excluded.contains(&normal(Path::new(&found.place()))));
+    for note in import.notes.iter().flatten() {
+        if let NoteKind::Apart { last_line } = note.kind {
+            let is_apart = |found: &Stated<'_>| (note.line..=last_line).contains(&found.statement.line);
+            stated.retain(|found| !is_apart(found) || normal(Path::new(found.file.file)) != normal(Path::new(&note.file)));
+        }
+    }
     apply_acks(import, &stated);
 
     let clusters: Vec<Scenario> = import.scenario.cluster_ids().map(|id| import.scenario.seen_from(id)).collect();
     let explicit = explicit_places(&stated, &clusters);
     for ((cluster, census), notes) in clusters.iter().zip(&mut import.censuses).zip(&import.notes) {
         for note in notes {
+            if is_of_release(note) && excluded.contains(&normal(Path::new(&format!("{}:{}", note.file, note.line)))) {
+                continue;
+            }
             add_note(note, &stated, cluster, census);
         }
         set_origins(&explicit, census);
     }
 
     // A statement does not say which of several clusters it is about.
-    let (cluster, census) = (&clusters[0], &mut import.censuses[0]);
+    let first = import.first_described();
+    let is_described = |(index, _): &(usize, Scenario)| *index == first || !import.censuses[*index].is_assumed;
+    let clusters = Vec::from_iter(clusters.into_iter().enumerate().filter(is_described).map(|(_, cluster)| cluster));
+    let (cluster, census) = (&clusters[0], &mut import.censuses[first]);
     let mut reported = BTreeSet::new();
     // A value is also compared with the better ones that other lines offer, so those come first.
     let rank = |statement: &Statement| {
@@ -95,9 +107,11 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
     for found in &stated {
         let is_overridden = found.statement.is_assignment && explicit.contains_key(&found.statement.setting);
         let is_at_line = |note: &&Note| (&*note.file, note.line) == (found.file.file, found.statement.line);
-        let is_ineffective =
-            import.notes.iter().flatten().filter(is_at_line).any(|note| note.kind == NoteKind::Warning);
-        if found.file.is_read && is_overridden && !is_ineffective {
+        let mut notes = import.notes.iter().flatten().filter(is_at_line);
+        let is_ineffective = notes.clone().any(|note| note.kind == NoteKind::Warning);
+        // The importer has read such a line, and has said when it applies.
+        let is_explained = notes.any(|note| note.kind == NoteKind::Misplaced || is_of_release(note));
+        if found.file.is_read && (is_overridden || is_explained) && !is_ineffective {
             continue;
         }
 
@@ -181,7 +195,7 @@ fn replaced_topics(files: &[Text<'_>], cluster: &Scenario, census: &Census) -> V
 
     let mut definitions: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for file in files {
-        let objects = node::documents_of_topics(file.text).unwrap_or_default().into_iter().flat_map(describe::objects);
+        let objects = node::documents(file.text).unwrap_or_default().into_iter().flat_map(describe::objects);
         for resource in objects.filter(topics::is_resource) {
             let Some(spec) = resource.get("spec") else { continue };
             let name = spec.text("topicName").or(resources::name(&resource));
@@ -271,7 +285,8 @@ fn apply_acks(import: &mut Import, stated: &[Stated<'_>]) {
             unread.best.insert(ACKS.to_owned(), "all".to_owned());
         }
         unread.worst.insert(ACKS.to_owned(), value.unwrap_or("1").to_owned());
-        import.censuses[0].add_unread(unread);
+        let first = import.first_described();
+        import.censuses[first].add_unread(unread);
     }
 }
 
@@ -318,6 +333,37 @@ pub(crate) fn open(unread: &mut Unread, key: &str, cluster: &Scenario) {
     unread.worst.insert(key.to_owned(), worst);
 }
 
+/// Returns whether a note is about a value that only some Kafka versions apply.
+fn is_of_release(note: &Note) -> bool {
+    matches!(note.kind, NoteKind::Unread(Hidden::BrokersMinIsr { .. }))
+}
+
+/// Adds the question whether the brokers' `min.insync.replicas` applies, once for all brokers with that value.
+fn add_brokers_min_isr(mut unread: Unread, value: u32, has_version: bool, cluster: &Scenario, census: &mut Census) {
+    let Some(key) = key(Setting::MinIsr, cluster, census) else { return };
+    let Some(imported) = cluster.cluster.kafka.brokers.first().map(|it| it.config.min_insync_replicas) else { return };
+    if census.unread.iter().any(|known| known.problem == unread.problem) {
+        return;
+    }
+
+    unread.remedy = if has_version {
+        format!("If that was before 4.1, pass --set {key}={value}; if not, --set {key}={imported}.")
+    } else {
+        format!(
+            "Pass the Kafka version, as in --kafka-version 3.9.1. If the cluster was created with 4.1 or later, also \
+             pass --set {key}={imported}."
+        )
+    };
+
+    // With the version known, the brokers' value probably has no effect, so it cannot rescue the cluster.
+    if value > imported {
+        unread.worst.insert(key.to_owned(), value.to_string());
+    } else if !has_version {
+        unread.best.insert(key.to_owned(), value.to_string());
+    }
+    census.add_unread(unread);
+}
+
 /// Adds what an importer could not read.
 fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut Census) {
     let NoteKind::Unread(hidden) = note.kind else { return };
@@ -326,6 +372,9 @@ fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut
         Hidden::Facts(facts, remedy) => {
             remedy.clone_into(&mut unread.remedy);
             return census.add_unread(unread.hiding(facts.iter().copied()));
+        }
+        Hidden::BrokersMinIsr { value, has_version } => {
+            return add_brokers_min_isr(unread, value, has_version, cluster, census);
         }
         Hidden::One(setting) => vec![setting],
         Hidden::Settings | Hidden::Defaults => Setting::OF_BROKERS.to_vec(),

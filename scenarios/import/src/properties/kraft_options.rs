@@ -3,6 +3,7 @@
 use faultline_scenario::census::Fact;
 use faultline_scenario::node_options::{Misplaced, NodeOptions};
 use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::kraft::readers::Reader;
 use faultline_types::kafka::kraft::rules::KraftRelease;
@@ -13,6 +14,7 @@ use super::brokers::BrokerFile;
 use super::source::is_number_placeholder;
 use crate::Findings;
 use crate::assemble::kraft::roles;
+use crate::remarks::findings::{Hidden, NoteKind};
 
 /// Defaults of new topics, which brokers and controllers apply to different requests.
 const TOPIC_DEFAULTS: [&str; 2] = ["default.replication.factor", "num.partitions"];
@@ -58,8 +60,9 @@ pub(crate) struct Options {
     pub(crate) misplaced: Vec<Misplaced>,
 }
 
-/// Reads the options of all nodes, and reports those that are set on nodes that do not read them.
-pub(crate) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut Findings) -> Options {
+/// Reads the options of all nodes, and reports those that are set on nodes that do not read them. `has_version` is
+/// false if `release` is only assumed.
+pub(crate) fn read(files: &[BrokerFile], release: KraftRelease, has_version: bool, findings: &mut Findings) -> Options {
     let nodes: Vec<Node<'_>> = files.iter().map(|file| Node::read(file, findings)).collect();
     let brokers: Vec<_> = nodes.iter().filter(|node| roles(&node.file.source).0).collect();
     let controllers: Vec<_> = nodes.iter().filter(|node| roles(&node.file.source).1).collect();
@@ -84,10 +87,16 @@ pub(crate) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut F
     for (each, is_broker, other) in [(&brokers, true, &of_controllers), (&controllers, false, &of_brokers)] {
         for Node { file, options } in each.iter().filter(|node| roles(&node.file.source) == (is_broker, !is_broker)) {
             for misplaced in Misplaced::find(release, is_broker, [options, &defaults, other]) {
-                findings.warn(file.source.place(&misplaced.option), misplaced.to_string());
+                // Whether this line has an effect depends on the version.
+                if misplaced.option != MIN_ISR || has_version {
+                    findings.note(NoteKind::Misplaced, file.source.place(&misplaced.option), misplaced.to_string());
+                }
                 all.push(misplaced);
             }
         }
+    }
+    if release.reader(MIN_ISR) == Reader::Controllers {
+        report_min_isr(&brokers, &controllers, of_controllers.broker.min_insync_replicas, has_version, findings);
     }
     report_topic_defaults(files, [&of_brokers, &of_controllers], findings);
     Options { of_brokers: of_brokers.quorum, of_controllers: Some(of_controllers), misplaced: Misplaced::one_each(all) }
@@ -137,6 +146,32 @@ fn assume_controllers_alike(
             );
             findings.assume(file.source.place(&option), text);
         }
+    }
+}
+
+/// Reports the brokers whose `min.insync.replicas` is not the controllers' value, `theirs`. The version that created the
+/// cluster decides between the two, and an upgrade does not change that choice.
+fn report_min_isr(
+    brokers: &[&Node<'_>],
+    controllers: &[&Node<'_>],
+    theirs: u32,
+    has_version: bool,
+    findings: &mut Findings,
+) {
+    let sets_it = |node: &&'_ Node<'_>| node.file.source.option(MIN_ISR).is_some();
+    for broker in brokers.iter().filter(|node| !roles(&node.file.source).1) {
+        let own = broker.options.broker.min_insync_replicas;
+        // A cluster of a recent version that sets it only on the controllers is configured as it should be.
+        if own == theirs || has_version && own < theirs {
+            continue;
+        }
+
+        let Some(node) = [*broker].into_iter().chain(controllers.iter().copied()).find(sets_it) else { continue };
+        let question = if has_version { "the version that created the cluster" } else { "the Kafka version" };
+        let problem = format!(
+            "{question} decides `{MIN_ISR}`: it is the brokers' {own} before 4.1, and the controllers' {theirs} since"
+        );
+        findings.unread(node.file.source.place(MIN_ISR), Hidden::BrokersMinIsr { value: own, has_version }, problem);
     }
 }
 

@@ -41,8 +41,12 @@ pub(crate) enum NoteKind {
     InferredBrokers,
     /// A line has no effect in the real system, or a limit leaves the import incomplete.
     Warning,
+    /// A line certainly has no effect, because only the other kind of KRaft node reads its property.
+    Misplaced,
     /// The import does not reflect a field or a resource.
     NotImported,
+    /// The values from this line to `last_line` concern no cluster, or only the one that accounts for them. Not printed.
+    Apart { last_line: usize },
     /// A line decides facts, and could not be read.
     Unread(Hidden),
 }
@@ -56,6 +60,9 @@ pub(crate) enum Hidden {
     Settings,
     /// The settings that a container's own variables do not set.
     Defaults,
+    /// `min.insync.replicas`, which has this value of a broker if the cluster was created before Kafka 4.1, and
+    /// otherwise the controllers'. `has_version` says whether the version that runs today is known.
+    BrokersMinIsr { value: u32, has_version: bool },
     /// Facts that no `--set` can give, with the instruction that settles them.
     Facts(&'static [Fact], &'static str),
 }
@@ -90,7 +97,7 @@ pub(crate) struct Place<'a> {
 }
 
 /// Errors, assumptions and warnings collected during an import.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Findings {
     pub(crate) errors: Vec<ImportError>,
     pub(crate) not_modelled: Vec<NotModelled>,
@@ -116,7 +123,7 @@ impl Findings {
         // `--sites` has answered these.
         let is_about_sites = |note: &Note| matches!(note.kind, NoteKind::Unread(Hidden::Facts([Fact::Sites], _)));
         notes.retain(|note| answers.sites == Sites::Rack || !is_about_sites(note));
-        let assumptions = notes.iter().map(Note::assumption).collect();
+        let assumptions = notes.iter().filter_map(Note::assumption).collect();
         errors.sort();
 
         // One template may produce the same error for many hosts.
@@ -125,6 +132,17 @@ impl Findings {
         let imported =
             ImportedCluster { topology, cluster, not_modelled, not_simulated, assumptions, refusals, answers };
         if errors.is_empty() { Ok((imported, notes, evidence)) } else { Err(errors) }
+    }
+
+    /// Adds the findings about the files of a cluster, and takes their evidence.
+    pub(crate) fn merge(&mut self, other: Self) {
+        self.errors.extend(other.errors);
+        self.not_modelled.extend(other.not_modelled);
+        self.not_simulated.extend(other.not_simulated);
+        self.assumptions.extend(other.assumptions);
+        self.refusals.extend(other.refusals);
+        self.filled_in.extend(other.filled_in);
+        self.evidence = other.evidence;
     }
 
     /// Adds the errors and assumptions of `other`.

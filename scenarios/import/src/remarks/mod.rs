@@ -311,9 +311,9 @@ fn not_imported(all: &[Note]) -> (Vec<Remark>, Vec<Remark>) {
 }
 
 fn assumed(all: &[Note]) -> Vec<Remark> {
-    let all = all.iter().filter(|note| note.kind != NoteKind::NotImported);
+    let all = all.iter().filter(|note| !matches!(note.kind, NoteKind::NotImported | NoteKind::Apart { .. }));
     let remark = |(Note { kind, file, line, text }, more): (&Note, String)| match kind {
-        _ if *kind == NoteKind::Warning || text.starts_with(LIMIT_PREFIX) => {
+        _ if matches!(kind, NoteKind::Warning | NoteKind::Misplaced) || text.starts_with(LIMIT_PREFIX) => {
             Remark::new(Notice, "warning: ", format!("{text}{more}")).at(file, *line)
         }
         NoteKind::Unread(_) => Remark::new(Notice, UNREAD, format!("{text}{more}")).at(file, *line),
