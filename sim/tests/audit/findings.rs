@@ -163,7 +163,7 @@ fn a_mirror_in_the_same_zone_does_not_save_its_source() {
     assert_audit(
         &format!("--max-lost|100|--cluster|{}", directory.path().display()),
         1,
-        &["east: the whole cluster goes offline"],
+        &["east: The whole cluster goes offline"],
     );
 }
 

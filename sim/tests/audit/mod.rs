@@ -4,6 +4,7 @@ mod applications;
 mod cross_check;
 mod findings;
 mod fixes;
+mod lead;
 
 use std::fs;
 use std::path::Path;

@@ -146,8 +146,8 @@ fn a_unit_can_kill_its_broker_or_stop_it_with_zookeeper() {
     let requires = files("[Unit]\nRequires=zookeeper.service");
     let stops = ["--fault=stop zk1", "--fault=stop broker2", "--set=unread=assume"];
     assert_verdict(&run(&requires, &stops), "UNSAFE", &["brokers 1 and 2"]);
-    let open = "the listing does not show whether the other ZooKeeper servers are running";
-    assert_verdict(&run(&files(""), &stops[..1]), "CANNOT JUDGE", &[open]);
+    let open = "a listing of topics does not show whether the other ZooKeeper servers are running";
+    assert_verdict(&run(&files(""), &stops[..1]), "CANNOT JUDGE", &[open, "echo srvr", "--set unread=assume"]);
 }
 
 #[test]
@@ -177,4 +177,20 @@ fn a_live_cluster_takes_only_its_timers_from_files() {
     assert_verdict(&all_output(&with(&roll, "kafka.service", unit)), "UNSAFE", &["SIGKILL"]);
     let alone = all_output(&sim(directory.path(), &[&roll[..], &[&live]].concat()));
     assert_contains(&alone, &["One node at a time gets SIGTERM"]);
+}
+
+#[test]
+fn a_roll_from_a_listing_says_how_to_check_the_dedicated_controllers() {
+    let node = |id: i32| {
+        let role = if id > 3 { "controller" } else { "broker" };
+        let text = format!(
+            "process.roles={role}\nnode.id={id}\ncontroller.listener.names=CONTROLLER\n\
+             controller.quorum.voters=4@n4:9093,5@n5:9093,6@n6:9093\n"
+        );
+        (format!("node-{id}.properties"), text)
+    };
+    let files = [node(1), node(2), node(3), node(4), node(5), node(6), listing()];
+    let steps = ["but a listing of topics does not show", "kafka-metadata-quorum.sh", "pass --set unread=assume"];
+    assert_verdict(&run(&files, &[ROLL]), "CANNOT JUDGE", &steps);
+    assert_verdict(&run(&files, &[ROLL, "--set=unread=assume"]), "SAFE", &[]);
 }

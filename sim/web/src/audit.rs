@@ -81,6 +81,8 @@ pub(crate) fn sample(scenario: Scenario, mut censuses: Vec<Census>) -> Result<Sc
 
 fn request(goal: audit::Goal) -> Request {
     Request {
+        // The form starts with this goal.
+        leads_with_hosts: goal.survive == [Kind::SiteLost],
         goal,
         seeds: SEEDS,
         is_goal_only: false,
@@ -148,5 +150,5 @@ pub(crate) fn audit(source: &Source, goal: &Goal, updates: Updates<'_>) -> Resul
     let fix = (!changes.is_empty()).then(
         || json!({"changes": changes, "rows": report.instructions(), "scenario": report.recommended(), "plans": plans}),
     );
-    Ok(json!({"page": render(&report), "headline": report.headline(), "fix": fix}))
+    Ok(json!({"page": render(&report), "headline": report.first_line(), "fix": fix}))
 }

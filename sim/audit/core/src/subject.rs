@@ -124,7 +124,7 @@ impl Subject {
     }
 
     /// Returns a topic's configured `min.insync.replicas`; the highest, if it depends on the leader.
-    pub(super) fn min_isr(&self, topic: &CensusTopic) -> usize {
+    pub fn min_isr(&self, topic: &CensusTopic) -> usize {
         self.min_isr_by_leader(topic).max().unwrap_or(1)
     }
 

@@ -18,6 +18,12 @@ use super::report::{Cluster, Report};
 pub fn lines(report: &Report) -> Vec<Value> {
     let clusters = || report.clusters.iter();
     let mut lines: Vec<Value> = clusters().flat_map(|cluster| of_cluster(cluster, report.is_withheld())).collect();
+    for cluster in &report.assumed {
+        for mut line in cluster.fact_lines() {
+            line["cluster"] = json!(cluster.name);
+            lines.push(line);
+        }
+    }
     lines.extend(report.replication.iter().map(Replication::json));
     for failover in &report.failovers {
         let mut line = json!(failover);
@@ -28,7 +34,9 @@ pub fn lines(report: &Report) -> Vec<Value> {
     lines.push(json!({
         "type": "audit", "scenario": report.scenario.name, "goal": report.goal, "goal_met": report.meets_goal(),
         "undecided": report.is_undecided(), "unread": Vec::from_iter(clusters().flat_map(unread)),
-        "headline": report.headline(), "violations": report.violations(), "denied": report.denied(),
+        "settle_command": settle_command(&report.commands),
+        "headline": report.headline(), "first_line": report.first_line(),
+        "violations": report.violations(), "denied": report.denied(),
         "seeds": format!("{}..{}", report.seeds.0, report.seeds.1),
         "variants_tried": clusters().map(|cluster| cluster.search.tried).sum::<usize>(),
         "search_hit_limit": clusters().any(|cluster| cluster.search.hit_limit), "not_simulated": report.not_simulated,
@@ -36,6 +44,11 @@ pub fn lines(report: &Report) -> Vec<Value> {
         "assumptions": Vec::from_iter(clusters().flat_map(|cluster| &cluster.subject.census.guesses)),
     }));
     lines
+}
+
+/// Returns the command that settles all unread parts, if it is among these.
+pub(super) fn settle_command(commands: &[faultline_report::html::Command]) -> Option<&str> {
+    commands.iter().find(|command| command.what == crate::settle::SETTLE_ALL).map(|command| &*command.text)
 }
 
 /// Returns the unread parts of a cluster's input that rule out runs and advice.
@@ -64,6 +77,7 @@ fn of_cluster(cluster: &Cluster, is_withheld: bool) -> Vec<Value> {
         }
     }
 
+    lines.extend(cluster.host_line());
     lines.extend(cluster.fact_lines());
     if !cluster.name.is_empty() {
         for line in &mut lines {

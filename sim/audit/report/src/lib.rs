@@ -3,6 +3,7 @@
 //! [`Report::analyse`] needs no run. [`Report::simulate`] adds the standard failures, and [`Report::recommend`] the
 //! changes that meet the goal. [`text`], [`json`] and [`page`] render the result.
 
+mod assumed;
 mod capacity;
 pub mod catalog;
 mod diagnostics;
@@ -10,15 +11,18 @@ mod emergency;
 mod facts;
 mod instructions;
 pub mod json;
+mod lead;
 pub mod maintenance;
 pub mod migration;
 mod mirror_lag;
 mod mirrors;
+mod one_site;
 pub mod page;
 pub mod policy;
 mod report;
 mod runs;
 mod sections;
+pub mod settle;
 mod stages;
 mod subjects;
 mod summary;
@@ -61,6 +65,9 @@ pub struct Request {
     pub is_goal_only: bool,
     /// Whether the goal covers the loss of any host, with all its servers.
     pub covers_hosts: bool,
+    /// Whether the report on a cluster in a single site starts with the loss of a host. That suits a user who has not
+    /// asked about the loss of a site.
+    pub leads_with_hosts: bool,
     /// The longest read outage that the user accepts.
     pub max_read_outage: Option<Span>,
     /// Changes to the workload.

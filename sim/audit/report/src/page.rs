@@ -42,10 +42,10 @@ pub fn html(report: &Report) -> String {
     }
 
     let ((badge, headline), rows) = match report.stage {
-        Stage::Analysed if report.is_withheld() => (report.verdict(), Vec::new()),
+        Stage::Analysed if report.is_withheld() => (report.lead(), Vec::new()),
         Stage::Analysed => ((audit::PENDING, NOT_SIMULATED.to_owned()), Vec::new()),
-        Stage::Simulated => (report.verdict(), report.simulated(false)),
-        Stage::Complete => (report.verdict(), [report.simulated(false), report.advice()].concat()),
+        Stage::Simulated => (report.lead(), report.simulated(false)),
+        Stage::Complete => (report.lead(), [report.simulated(false), report.advice()].concat()),
     };
     audit::html(&Page {
         title: format!("Audit of {}", report.title),

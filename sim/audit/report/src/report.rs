@@ -23,6 +23,8 @@ use faultline_audit_core::advice::Instructions;
 
 /// The verdict of an audit that depends on something unread.
 pub(super) const CANNOT_JUDGE: &str = "CANNOT JUDGE";
+/// The verdict of an audit whose goal is missed, whatever the unread parts say.
+pub(super) const GOAL_MISSED: &str = "GOAL MISSED";
 /// Most unread parts on the first screen. The remarks on the input have the others.
 const MAX_UNREAD: usize = 4;
 
@@ -47,6 +49,8 @@ pub struct Report {
     pub(super) goal: Goal,
     pub(super) seeds: (u64, u64),
     pub(super) clusters: Vec<Cluster>,
+    /// The other clusters, which no file describes. They take part only in failovers.
+    pub(super) assumed: Vec<Cluster>,
     pub(super) traffic: Option<Traffic>,
     pub(super) failovers: Vec<Failover>,
     /// Empty without `--throughput`.
@@ -82,6 +86,8 @@ pub(super) struct Cluster {
     pub(super) instructions: Instructions,
     pub(super) side_effects: SideEffects,
     pub(super) emergencies: Vec<Emergency>,
+    /// If it is in a single site: its audit with the goal of surviving the loss of any host.
+    pub(super) hosts: Option<Box<Report>>,
 }
 
 impl Report {
@@ -98,6 +104,12 @@ impl Report {
     /// Returns whether they also leave open if the goal is met.
     pub fn is_undecided(&self) -> bool {
         self.is_withheld() && self.clusters.iter().all(|cluster| cluster.analysis.misses().next().is_none())
+    }
+
+    /// Returns whether `--kafka-version` would settle one of the unread parts that matter.
+    pub fn needs_version(&self) -> bool {
+        let clusters = self.clusters.iter().flat_map(|cluster| [Some(cluster), cluster.of_hosts()]).flatten();
+        clusters.flat_map(|cluster| &cluster.unread).any(|unread| unread.remedy.contains("--kafka-version"))
     }
 
     /// Describes the first cluster or mirror that cannot carry its throughput.

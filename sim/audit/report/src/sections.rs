@@ -61,15 +61,11 @@ impl Report {
         }
         let mut all = vec![table(&format!("Failures ({notes})"), &cluster.matrix)];
         if is_full || cluster.meets_goal() || cluster.analysis.layout.sites.len() == 1 {
-            all.push(list(
-                "Outside the goal",
-                vec![(
-                    "Warning",
-                    self.weaknesses(cluster, |weakness| {
-                        !weakness.misses_goal && weakness.problem != Problem::Bootstrap
-                    }),
-                )],
-            ));
+            let mut warnings =
+                self.weaknesses(cluster, |weakness| !weakness.misses_goal && weakness.problem != Problem::Bootstrap);
+            let shown = self.host_weaknesses(cluster);
+            warnings.retain(|warning| !shown.contains(warning));
+            all.push(list("Outside the goal", vec![("Warning", warnings)]));
         }
 
         if is_full {
@@ -82,8 +78,9 @@ impl Report {
 
         if let Some((found, fixed)) = cluster.search.recommendation.as_ref().zip(cluster.fixed.as_ref()) {
             let tried = many(cluster.search.tried as u64, "variant");
+            let purpose = if cluster.hosts.is_some() { " for the loss of the site" } else { "" };
             all.push(list(
-                &format!("Recommendation (simulated on the same {seeds}; {tried} tried)"),
+                &format!("Recommendation{purpose} (simulated on the same {seeds}; {tried} tried)"),
                 cluster.recommendation(found, fixed),
             ));
             if is_full {

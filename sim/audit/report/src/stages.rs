@@ -15,7 +15,7 @@ use faultline_scenario::Scenario;
 
 use super::policy::Policy;
 use super::report::{Cluster, Report, Rows, Stage};
-use super::{Error, Files, Input, Pool, Request, capacity, mirrors, subjects};
+use super::{Error, Files, Input, Pool, Request, assumed, capacity, mirrors, subjects};
 
 impl Report {
     /// Analyses every partition of every cluster.
@@ -23,14 +23,28 @@ impl Report {
     /// # Errors
     /// A cluster cannot be audited, or the request does not fit it.
     pub fn analyse(input: Input, request: &Request) -> Result<Self, String> {
+        let scenario = subjects::with_grouped_sites(input.scenario, &input.censuses)?;
+        let censuses = if request.leads_with_hosts { input.censuses.clone() } else { Vec::new() };
+        let mut report = Self::of_grouped(Input { scenario, ..input }, request)?;
+        report.analyse_hosts(censuses, request);
+        Ok(report)
+    }
+
+    /// Like [`Self::analyse`], for the goal alone and a scenario whose racks are grouped into sites already.
+    pub(super) fn of_grouped(input: Input, request: &Request) -> Result<Self, String> {
         let Input { title, scenario, censuses, remarks } = input;
-        let scenario = subjects::with_grouped_sites(scenario, &censuses)?;
-        let clusters = subjects::analyse(&scenario, censuses, request)?;
-        let is_withheld = clusters.iter().any(|cluster| !cluster.unread.is_empty());
-        let replication = match &request.traffic {
-            Some(traffic) if !is_withheld => capacity::evaluate(&scenario, &clusters, &request.goal, traffic),
+        let mut clusters = subjects::analyse(&scenario, censuses, request)?;
+        let is_withheld = |clusters: &[Cluster]| clusters.iter().any(|cluster| !cluster.unread.is_empty());
+        let mut replication = match &request.traffic {
+            Some(traffic) if !is_withheld(&clusters) => {
+                capacity::evaluate(&scenario, &clusters, &request.goal, traffic)
+            }
             _ => Vec::new(),
         };
+        let assumed = assumed::set_aside(&mut clusters, &scenario, &title);
+        if is_withheld(&clusters) {
+            replication.clear();
+        }
 
         Ok(Self {
             stage: Stage::Analysed,
@@ -39,6 +53,7 @@ impl Report {
             seeds: request.seeds,
             replication,
             clusters,
+            assumed,
             traffic: request.traffic,
             failovers: Vec::new(),
             remarks,
@@ -53,8 +68,17 @@ impl Report {
 
     /// Returns the failures to simulate, each with its value of `--show`.
     pub fn failures(&self) -> Vec<(String, Failure)> {
+        Self::failures_of(&self.clusters)
+    }
+
+    /// Like [`Self::failures`], for the assumed clusters. They are not simulated, but `--show` prints them.
+    pub fn assumed_failures(&self) -> Vec<(String, Failure)> {
+        Self::failures_of(&self.assumed)
+    }
+
+    fn failures_of(clusters: &[Cluster]) -> Vec<(String, Failure)> {
         let mut all = Vec::new();
-        for cluster in &self.clusters {
+        for cluster in clusters {
             for failure in cluster.failures() {
                 all.push((cluster.slug(&failure.name), failure));
             }
@@ -79,7 +103,7 @@ impl Report {
     /// Returns the scenario that the failures are simulated on, if there is only one cluster. Its description names
     /// the problems that its runs do not show.
     pub fn sample(&self) -> Option<Scenario> {
-        let [cluster] = &self.clusters[..] else { return None };
+        let [cluster] = self.all_clusters()[..] else { return None };
         let mut description =
             "The audit's sample of the cluster: representatives of its partitions, and clients in each site."
                 .to_owned();
@@ -116,7 +140,9 @@ impl Report {
             cluster.matrix = Matrix::of(&audit, &cluster.subject, &cluster.analysis)?;
         }
 
-        self.failovers = mirrors::failovers(&self.scenario, &self.clusters, &self.goal, self.traffic, &seeds, pool)?;
+        let all = self.all_clusters();
+        self.failovers = mirrors::failovers(&self.scenario, &all, &self.goal, self.traffic, &seeds, pool)?;
+        self.simulate_hosts(pool)?;
         self.stage = Stage::Simulated;
         Ok(())
     }
@@ -136,6 +162,7 @@ impl Report {
             return Ok(());
         }
 
+        self.recommend_for_hosts(files, pool)?;
         let censuses = Vec::from_iter(self.clusters.iter().map(|cluster| cluster.subject.census.clone()));
         let files = &Files::new(files, &censuses);
         let executor: Executor<'_> = &|count, task| pool.map(count, task);
@@ -169,12 +196,12 @@ impl Report {
 
     /// Describes the changes in [`Self::recommended`]. Empty for several clusters, which that file cannot hold.
     pub fn changes(&self) -> Vec<String> {
-        if let [only] = &self.clusters[..] { only.changes() } else { Vec::new() }
+        if let [only] = self.all_clusters()[..] { only.changes() } else { Vec::new() }
     }
 
     /// Returns the labelled lines that follow [`Self::changes`]: their price, commands and edits.
     pub fn instructions(&self) -> Rows {
-        let [only] = &self.clusters[..] else { return Rows::new() };
+        let [only] = self.all_clusters()[..] else { return Rows::new() };
         let price = only.search.recommendation.iter().map(|found| ("Price", only.price(found)));
         price.chain(only.instructions.rows(true)).collect()
     }

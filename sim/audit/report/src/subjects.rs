@@ -9,6 +9,7 @@ use faultline_audit_core::{self as audit, Matrix};
 use faultline_report::plan::{WorkloadChanges, read_back};
 use faultline_scenario::Scenario;
 use faultline_scenario::census::{Census, CensusTopic, Fact};
+use faultline_scenario::cluster::FIXED;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::reduce::Removal;
 use faultline_scenario::workload::ClientGroup;
@@ -95,11 +96,16 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
     // A project's campaign tests whole hosts with this goal, so the audit says where the two would differ.
     if goal.survive == [Kind::BrokerKilled]
         && !request.covers_hosts
+        && !subject.census.is_assumed
         && unread.is_empty()
         && analysis.misses().next().is_none()
         && let Some(miss) = Analysis::of(&Subject { covers_hosts: true, ..subject.clone() }, &goal).misses().next()
     {
         subject.census.guess(format!("No whole host fails: {}; check that with --survive host-lost.", miss.effect));
+    }
+
+    if let Some(guess) = min_isr_rule(&subject) {
+        subject.census.guess(guess);
     }
 
     let sample = Sample::of(&subject, &analysis);
@@ -118,7 +124,21 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
         instructions: Default::default(),
         side_effects: Default::default(),
         emergencies: Vec::new(),
+        hosts: None,
     })
+}
+
+/// Returns the assumed effect of a min ISR above a topic's replication factor, if there is such a topic and the Kafka
+/// version is unknown. Such a topic cannot spare a broker with either rule.
+fn min_isr_rule(subject: &Subject) -> Option<String> {
+    let kafka = &subject.scenario.cluster.kafka;
+    let exceeds_factor = |topic: &CensusTopic| subject.min_isr(topic) > topic.replication_factor.into();
+    if kafka.version != FIXED || !subject.census.topics.iter().any(exceeds_factor) {
+        return None;
+    }
+
+    let rule = if kafka.has_strict_min_isr() { "is capped at it, as since" } else { "blocks all writes, as before" };
+    Some(format!("A min ISR above the replication factor {rule} Kafka 3.7; pass --kafka-version."))
 }
 
 /// Returns one cluster with running clients.

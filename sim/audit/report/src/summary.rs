@@ -15,7 +15,7 @@ use faultline_scenario::placement::CAVEAT;
 
 use super::capacity::Replication;
 use super::mirrors::Failover;
-use super::report::{CANNOT_JUDGE, Cluster, Report, Rows, is_excused};
+use super::report::{CANNOT_JUDGE, Cluster, GOAL_MISSED, Report, Rows, Stage, is_excused};
 use super::sections::outage;
 
 /// The cause of a violation. The summary names it even if the failure met the goal.
@@ -51,7 +51,7 @@ impl Report {
             return ("FAIL", format!("{denied}; the goal was met{marks}"));
         }
         if let Some(miss) = miss {
-            return ("GOAL MISSED", miss + &marks);
+            return (GOAL_MISSED, miss + &marks);
         }
         ("GOAL MET", self.met_headline(&marks))
     }
@@ -64,8 +64,7 @@ impl Report {
         let has_topics = self.clusters.iter().all(|cluster| !cluster.subject.scenario.workload.named_topics.is_empty());
         let mut text = if has_topics { format!("for all {partitions} in {covered}") } else { format!("in {covered}") };
 
-        let has_guesses = self.clusters.iter().any(|cluster| !cluster.subject.census.guesses.is_empty())
-            || !self.replication.is_empty();
+        let has_guesses = self.has_guesses();
         let risks = self.clusters.iter().flat_map(|cluster| self.warnings(cluster)).count();
         if has_guesses {
             text += ", if the assumptions below hold";
@@ -74,12 +73,8 @@ impl Report {
             text += &format!(", with {}", many(risks as u64, "warning"));
         }
 
-        let current = self.lines(|cluster| {
-            let with_fix = cluster.analysis.findings.iter().filter(|weakness| weakness.fix.is_some());
-            with_fix.map(|weakness| weakness.effect.clone()).collect()
-        });
-        let caveats = current.into_iter().chain(self.replication.iter().filter_map(Replication::caveat));
-        let caveats: Vec<String> = caveats.take(1).chain(self.lines(Cluster::harm)).collect();
+        let caveats = self.caveats();
+        text += &self.without_verdict();
         if !caveats.is_empty() {
             text += &format!("; {}", caveats.join("; "));
         } else if !has_guesses && risks == 0 && marks.is_empty() {
@@ -92,6 +87,21 @@ impl Report {
         text + marks
     }
 
+    /// Returns whether a met goal rests on assumptions.
+    pub(super) fn has_guesses(&self) -> bool {
+        self.clusters.iter().any(|cluster| !cluster.subject.census.guesses.is_empty()) || !self.replication.is_empty()
+    }
+
+    /// Returns the clauses that qualify a met goal.
+    pub(super) fn caveats(&self) -> Vec<String> {
+        let current = self.lines(|cluster| {
+            let with_fix = cluster.analysis.findings.iter().filter(|weakness| weakness.fix.is_some());
+            with_fix.map(|weakness| weakness.effect.clone()).collect()
+        });
+        let caveats = current.into_iter().chain(self.replication.iter().filter_map(Replication::caveat));
+        caveats.take(1).chain(self.lines(Cluster::harm)).collect()
+    }
+
     /// Returns whether no failure that the goal covers has a mark.
     fn is_goal_unmarked(&self) -> bool {
         let rows = self.clusters.iter().flat_map(|cluster| cluster.matrix.outcomes.iter().zip(&cluster.matrix.more));
@@ -99,14 +109,14 @@ impl Report {
         Marks::counted(covered, "failure").is_empty()
     }
 
-    /// Returns the verdict in one line.
+    /// Returns the verdict on the goal in one line. A report starts with [`Self::first_line`].
     pub fn headline(&self) -> String {
         let (verdict, rest) = self.verdict();
         format!("{verdict}  {rest}")
     }
 
     /// Returns the clauses on lasting harm in any run, or else in any weakness.
-    fn marks(&self) -> String {
+    pub(super) fn marks(&self) -> String {
         let marks = self.clusters.iter().flat_map(|cluster| &cluster.matrix.more).map(|more| &more.marks);
         let outcomes = self.clusters.iter().flat_map(|cluster| &cluster.matrix.outcomes);
         let is_possible = self.clusters.iter().flat_map(|cluster| cluster.analysis.misses()).any(Weakness::loses_data)
@@ -115,7 +125,7 @@ impl Report {
         format!("{}{}", if is_unseen { "; DATA LOSS possible" } else { "" }, Marks::counted(marks, "failure"))
     }
 
-    fn lines(&self, of: impl Fn(&Cluster) -> Vec<String>) -> Vec<String> {
+    pub(super) fn lines(&self, of: impl Fn(&Cluster) -> Vec<String>) -> Vec<String> {
         self.clusters.iter().flat_map(|cluster| of(cluster).into_iter().map(|line| cluster.labelled(&line))).collect()
     }
 
@@ -125,6 +135,7 @@ impl Report {
         for cluster in self.clusters.iter().filter(|cluster| cluster.subject.relies_on_mirror) {
             goals.push(cluster.labelled("a broker killed, since it is in one site"));
         }
+        goals.extend(self.smaller_goal());
 
         let mut assumed = self.guesses();
         let mut classes = self.clusters.iter().flat_map(|cluster| &cluster.analysis.classes);
@@ -132,9 +143,14 @@ impl Report {
             assumed.push(CAVEAT.to_owned());
         }
 
-        let mut rows = Rows::new();
-        for cluster in self.clusters.iter().filter(|cluster| !cluster.unread.is_empty()) {
-            rows.extend(cluster.unread_rows(rows.is_empty() && self.is_undecided()));
+        let mut rows = self.host_rows();
+        let leading = self.leading();
+        for cluster in self.by_size() {
+            let is_leading = leading.is_some_and(|leading| std::ptr::eq(leading, cluster));
+            let cluster = cluster.of_hosts().filter(|it| !it.unread.is_empty()).unwrap_or(cluster);
+            if !cluster.unread.is_empty() {
+                rows.extend(cluster.unread_rows(is_leading && cluster.is_undecided()));
+            }
         }
         rows.extend([
             ("Goal", goals),
@@ -167,12 +183,13 @@ impl Report {
             )
         };
 
-        let headline = self.headline();
+        let headline = self.first_line();
         let denied = self.denied().into_iter().filter(|text| repeats_marks || !headline.contains(text)).collect();
         let mut totals = Vec::new();
         if repeats_marks {
             let missed = many(self.clusters.iter().flat_map(Cluster::missed).count() as u64, "failure");
             totals.push(format!("goal missed in {missed}{}", self.marks()));
+            totals.extend(self.lines(|cluster| Vec::from_iter(cluster.host_result())));
         }
 
         let lags = self.failovers.iter().filter_map(|failover| Some(failover.lag()?.0 + "."));
@@ -184,7 +201,12 @@ impl Report {
             ("Failover", self.failovers.iter().map(Failover::text).collect()),
             ("Mirror", lags.chain(idle_mirrors).collect()),
             ("Violation", self.lines(|cluster| cluster.violated().map(violation).collect())),
-            ("Cause", self.lines(Cluster::causes)),
+            (
+                "Cause",
+                self.lines(|cluster| {
+                    [cluster.of_hosts().map(Cluster::causes).unwrap_or_default(), cluster.causes()].concat()
+                }),
+            ),
         ]
     }
 
@@ -194,7 +216,7 @@ impl Report {
             return Vec::new();
         }
 
-        let mut fixes = self.lines(Cluster::fixes);
+        let mut fixes = self.lines(Cluster::first_fixes);
         fixes.extend(self.replication.iter().flat_map(Replication::fixes));
         for failover in self.failovers.iter().filter(|failover| failover.meets_goal == Some(false)) {
             for fix in failover.fixes(&self.goal) {
@@ -212,8 +234,9 @@ impl Report {
         let limits = self.scenario.not_simulated().into_iter().filter(affects_failover).map(|entry| entry.to_string());
         vec![
             ("Fix", fixes),
-            ("Needs", self.lines(|cluster| cluster.instructions.needs.clone())),
-            ("Price", self.lines(|cluster| cluster.side_effects.price())),
+            ("Needs", self.lines(|cluster| cluster.of_hosts().unwrap_or(cluster).instructions.needs.clone())),
+            ("Price", self.lines(|cluster| cluster.of_hosts().unwrap_or(cluster).side_effects.price())),
+            ("Site fix", self.lines(Cluster::site_fixes)),
             ("Warning", self.lines(warnings)),
             ("Not simulated", limits.collect()),
         ]
@@ -285,7 +308,7 @@ impl Report {
 
 impl Cluster {
     /// Returns the headline of a missed goal. A weakness takes precedence over a run.
-    fn worst_miss(&self) -> Option<String> {
+    pub(super) fn worst_miss(&self) -> Option<String> {
         let text = self.analysed_miss().or_else(|| self.simulated_miss())?;
         Some(self.labelled(&if self.before_steps.is_some() { format!("after the steps, {text}") } else { text }))
     }
@@ -298,14 +321,18 @@ impl Cluster {
         if is_acks_assumed && weakness.problem == Problem::WeakAcks {
             return Some(format!("if the producers have this release's default, {}", weakness.effect));
         }
+        Some(self.effect(weakness))
+    }
 
+    /// Returns a weakness's effect, with the guess about the racks on which it rests.
+    pub(super) fn effect(&self, weakness: &Weakness) -> String {
         let groups = &self.subject.census.site_groups;
         if let Some(racks) = weakness.losses.iter().find_map(|loss| groups.get(loss.name(&self.subject)))
             && racks.len() > 1
         {
-            return Some(format!("if the racks {} are one site, {}", first_few(racks), weakness.effect));
+            return format!("if the racks {} are one site, {}", first_few(racks), weakness.effect);
         }
-        Some(weakness.effect.clone())
+        weakness.effect.clone()
     }
 
     fn simulated_miss(&self) -> Option<String> {
@@ -373,7 +400,31 @@ impl Cluster {
         texts
     }
 
-    fn fixes(&self) -> Vec<String> {
+    /// Returns the fixes for the failure with which the report starts.
+    fn first_fixes(&self) -> Vec<String> {
+        let Some(hosts) = &self.hosts else { return self.fixes() };
+        let mut fixes = if hosts.stage == Stage::Complete { hosts.clusters[0].fixes() } else { Vec::new() };
+        for fix in self.analysis.findings.iter().filter_map(|weakness| weakness.fix.as_ref()) {
+            if !fixes.contains(fix) {
+                fixes.push(fix.clone());
+            }
+        }
+        fixes
+    }
+
+    /// Returns the other fixes: those for the loss of the only site. The recommendation has their details.
+    fn site_fixes(&self) -> Vec<String> {
+        if self.hosts.is_none() {
+            return Vec::new();
+        }
+        if self.search.recommendation.is_some() {
+            return vec!["To meet the goal, the cluster needs more sites; see the recommendation below.".to_owned()];
+        }
+        let first = self.first_fixes();
+        self.fixes().into_iter().filter(|fix| !first.contains(fix)).collect()
+    }
+
+    pub(super) fn fixes(&self) -> Vec<String> {
         let mut fixes = Vec::from_iter(self.current().filter_map(|weakness| weakness.fix.clone()));
         fixes.dedup();
         fixes.extend(self.changes());

@@ -18,7 +18,7 @@ pub fn rows(rows: Rows) -> String {
 
 /// Returns the headline and the findings.
 pub fn opening(report: &Report) -> String {
-    format!("{}\n{}", report.headline(), rows(report.analysed()))
+    format!("{}\n{}", report.first_line(), rows(report.analysed()))
 }
 
 /// Returns the rows on the runs. `repeats_marks` is for a headline that was printed before them.

@@ -22,7 +22,7 @@ pub(super) fn weaknesses(subject: &Subject, analysis: &Analysis) -> Vec<Weakness
         if matches!(loss, Loss::Site(site) if analysis.layout.sites.keys().eq([&site])) {
             if let Some((affected, ..)) = analysis.select(|_, _| true) {
                 let effect = format!("the whole cluster goes offline with {}", loss.name(subject));
-                let reason = "All brokers are there, so it can only meet a goal such as --survive broker-killed.";
+                let reason = "All brokers are there, so it can only meet a goal such as --survive host-lost.";
                 all.push(Weakness { affected, ..Weakness::new(Problem::Offline, [loss], effect, reason.to_owned()) });
             }
             continue;

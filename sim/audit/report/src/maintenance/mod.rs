@@ -33,6 +33,7 @@ use self::figures::{catch_up, stall};
 pub use self::migration::HiddenTarget;
 pub use self::recheck::WithCheck;
 use super::report::{CANNOT_JUDGE, Rows};
+use super::settle::Settlement;
 
 /// Number of topics, and of partitions in each, that a row lists unless it is verbose.
 const MAX_LISTED: usize = 12;
@@ -65,6 +66,8 @@ pub struct Report {
     assumed: Vec<String>,
     /// The reasons why a maintenance without affected partitions may still be unsafe.
     doubts: Vec<String>,
+    /// The unread parts and timers behind those doubts.
+    settlement: Settlement,
     /// The verdicts at the extremes of the unread timers, if the schedule uses any.
     extremes: Option<Extremes>,
     /// The unread timers on which the verdict does not depend.
@@ -124,6 +127,10 @@ impl Report {
         let mut doubts = Vec::from_iter(unanswered(census));
         doubts.extend(links::stuck_watermarks(&check));
         let mut assumed = Vec::new();
+        let mut settlement = Settlement::default();
+        if !census.assumes_unread {
+            settlement.add(unread.clone());
+        }
         for unread in unread {
             // A fact that the whole source lacks has no place.
             let problem = if unread.place.is_empty() { unread.problem.clone() } else { unread.to_string() };
@@ -148,6 +155,7 @@ impl Report {
             slow_load: None,
             assumed,
             doubts,
+            settlement,
             extremes: None,
             bounded: Vec::new(),
             fixes: None,
@@ -157,6 +165,11 @@ impl Report {
     /// Returns whether the maintenance is known to be safe.
     pub fn is_safe(&self) -> bool {
         !self.is_unsafe() && self.doubts.is_empty()
+    }
+
+    /// Returns the unread parts of the input, if the verdict is `CANNOT JUDGE`.
+    pub fn settlement(&self) -> Option<&Settlement> {
+        (self.verdict() == CANNOT_JUDGE).then_some(&self.settlement)
     }
 
     /// Returns whether a timer or the timing makes it unsafe, for which an ordinary run may find a fix.
@@ -237,7 +250,10 @@ impl Report {
             return headline;
         }
         if let Some(doubt) = self.doubts.first() {
-            return format!("No known partition is affected, but the answer is open: {doubt}");
+            // A doubt that starts with its place is no clause.
+            let is_clause = doubt.split(". ").next().is_some_and(|first| !first.contains(": "));
+            let joint = if is_clause { "" } else { "the answer is open: " };
+            return format!("No known partition is affected, but {joint}{doubt}");
         }
 
         let all = many(self.partitions(), "partition");
@@ -413,10 +429,22 @@ fn missing_in(source: Source, check: &Check) -> Option<Unread> {
     if !stops_voter || shows_voters {
         return None;
     }
-    let input = if source == Source::Live { "the brokers do" } else { "the listing does" };
-    let voters = if cluster.is_kraft() { "controllers" } else { "ZooKeeper servers" };
+    let input = if source == Source::Live { "the brokers do" } else { "a listing of topics does" };
+    let (voters, test) = if cluster.is_kraft() {
+        (
+            "controllers",
+            "`kafka-metadata-quorum.sh --bootstrap-server HOST:PORT describe --replication` shows a recent fetch by each",
+        )
+    } else {
+        ("ZooKeeper servers", "each answers `echo srvr | nc HOST 2181` as the leader or a follower")
+    };
     let problem = format!("{input} not show whether the other {voters} are running");
-    Some(Unread::new("", problem, "The quorum needs them while one is stopped. If they run, pass --set unread=assume."))
+    let mut remedy =
+        format!("The quorum needs them while one is stopped. Check that {test}, and then pass --set unread=assume.");
+    if source == Source::Listing && cluster.is_kraft() {
+        remedy += " With --bootstrap-server, this check reads the quorum itself.";
+    }
+    Some(Unread::new("", problem, remedy))
 }
 
 /// Names servers of one kind: `broker 3`, or `brokers 2, 4 and 6`.

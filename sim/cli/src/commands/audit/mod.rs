@@ -9,6 +9,7 @@ use std::io::Write;
 use std::path::Path;
 
 use faultline_analysis::released;
+use faultline_audit::settle::{SETTLE_ALL, Settlement};
 use faultline_audit::{Error, Input, Pool, Report, Request, json, page, text};
 use faultline_audit_core::failure::{Failure as StandardFailure, HOST_LOST};
 use faultline_audit_core::{Goal, Interrupted};
@@ -24,7 +25,7 @@ use crate::options::args::Format;
 use crate::options::changes::Changes;
 use crate::options::cluster::{Chosen, Reassignment};
 use crate::options::invocation::Invocation;
-use crate::options::{gate, plan, repeat};
+use crate::options::{gate, plan, repeat, settle};
 use crate::{Exit, Failure, output};
 
 /// Number of partitions above which a missed goal is printed before anything is simulated.
@@ -69,6 +70,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
         seeds: args.seeds,
         is_goal_only: options.goal_only && (options.migration || args.show.is_none()),
         covers_hosts: invocation.typed.values("survive").iter().any(|kind| kind == HOST_LOST),
+        leads_with_hosts: !invocation.typed.has("survive") && args.show.is_none(),
         max_read_outage: gates.max_read_outage,
         changes: args.changes.of_workload(invocation),
         traffic: options.load.traffic(args),
@@ -90,7 +92,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
     report.budget = crate::output::reruns::budget(report.budget)?;
     let failures = report.failures();
     if let Some(wanted) = &args.show {
-        return show(&failures, wanted);
+        return show(&Vec::from_iter(failures.into_iter().chain(report.assumed_failures())), wanted);
     }
     report.check_goal().map_err(Failure::Input)?;
     let work = start(&failures, args)?;
@@ -100,7 +102,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
         return Ok(interrupted);
     }
     result?;
-    report.commands = follow_up(&words, &report, invocation);
+    report.commands = follow_up(&words, &report, args, invocation);
     match args.format {
         Format::Text => {
             write!(out, "{}", text::closing(&report, options.verbose))?;
@@ -247,14 +249,34 @@ fn timelines(words: &[String], runs: Vec<(String, u64)>) -> Vec<Command> {
     commands
 }
 
+/// Returns the command that repeats this audit with all its unread parts settled.
+fn settle_all(settlement: &Settlement, args: &AuditArgs, invocation: &Invocation) -> Option<Command> {
+    let text = settle::command_for(settlement, args.scenario.as_deref(), &args.cluster, invocation)?;
+    Some(Command { what: SETTLE_ALL, text })
+}
+
 /// Returns commands to try next: a run for each finding, or else the worst run, and further audits.
-fn follow_up(chosen: &[String], report: &Report, invocation: &Invocation) -> Vec<Command> {
-    if report.is_withheld() {
-        return Vec::new();
-    }
+fn follow_up(chosen: &[String], report: &Report, args: &AuditArgs, invocation: &Invocation) -> Vec<Command> {
     let same = same_audit(chosen, invocation);
     let with = |words: &[&str]| Vec::from_iter(same.iter().cloned().chain(words.iter().map(|word| (*word).to_owned())));
-    let mut commands = timelines(&same, report.notable());
+    let mut commands = Vec::new();
+    let settlement = report.settlement();
+    if !settlement.is_only_version() {
+        commands.extend(settle_all(&settlement, args, invocation));
+    } else if report.needs_version() {
+        let goal = invocation.typed.values("survive").join(",");
+        let goal: &[&str] = if goal.is_empty() { &[] } else { &["--survive", &goal] };
+        let text = command(with(&[goal, &["--kafka-version", "VERSION"]].concat()));
+        commands.push(Command { what: "with your version", text });
+    }
+    if report.is_withheld() {
+        return commands;
+    }
+
+    if report.has_host_audit() {
+        commands.push(Command { what: "the smaller goal", text: command(with(&["--survive", HOST_LOST])) });
+    }
+    commands.extend(timelines(&same, report.notable()));
     commands.push(match report.survives() {
         true => {
             Command { what: "a stricter goal", text: command(with(&["--survive", "site-lost,site-isolated,link-cut"])) }
