@@ -13,6 +13,9 @@ use faultline_scenario::census::{self, ACKS, Census, Fact, Unread};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::Properties;
 
+/// The place of the guess of `acks`.
+const PRODUCERS: &str = "the producers";
+
 /// A cluster with its analysis.
 pub(super) struct Analysed {
     pub(super) subject: Subject,
@@ -35,7 +38,7 @@ pub(super) fn resolve(
     goal: &Goal,
     analyse: Analyse<'_>,
 ) -> Result<(Analysed, Vec<Unread>), String> {
-    if !is_acks_assumed(&census) || scenario.workload.producers.iter().all(|entry| entry.config.acks == Acks::All) {
+    if !has_assumed_weak_acks(scenario, &census) {
         return bound(scenario, census, goal, analyse);
     }
 
@@ -48,7 +51,7 @@ pub(super) fn resolve(
     }
 
     let problem = "no client file sets `acks`, which is 1 by default in Java clients before 3.0, and all in later ones";
-    let mut unread = Unread::new("the producers", problem, "Pass a producer's properties, or --set acks=all|1.");
+    let mut unread = Unread::new(PRODUCERS, problem, "Pass a producer's properties, or --set acks=all|1.");
     unread.best.insert(ACKS.to_owned(), "all".to_owned());
     unread.worst.insert(ACKS.to_owned(), "1".to_owned());
     census.add_unread(unread);
@@ -58,6 +61,30 @@ pub(super) fn resolve(
 /// Returns whether the producers' `acks` is a guess of the import.
 pub(super) fn is_acks_assumed(census: &Census) -> bool {
     census.settled_by.values().any(|keys| keys.contains(ACKS))
+}
+
+/// Returns whether that guess is weaker than `all`.
+pub(super) fn has_assumed_weak_acks(scenario: &Scenario, census: &Census) -> bool {
+    is_acks_assumed(census) && scenario.workload.producers.iter().any(|entry| entry.config.acks != Acks::All)
+}
+
+/// Returns the unread settings of the input that can decide an audit, whether or not they do at present.
+pub(super) fn open_settings(census: &Census) -> Vec<Unread> {
+    let mut open = census.unread.clone();
+    // The guess of `acks` is at no line of the input.
+    open.retain(|unread| unread.place != PRODUCERS);
+    for unread in &mut open {
+        unread.facts.clear();
+        unread.best.retain(|key, _| can_decide(key));
+        unread.worst.retain(|key, _| can_decide(key));
+    }
+    open.retain(Unread::is_open);
+    open
+}
+
+/// Returns whether the user must give a setting's value. An unclean election loses records only after a second failure.
+fn can_decide(key: &str) -> bool {
+    Fact::of_setting(key) != Some(Fact::UncleanElection)
 }
 
 /// Analyses the cluster at both bounds of its unread parts.
@@ -138,9 +165,8 @@ fn bound(
         !meets(&values)
     };
 
-    // An unclean election loses records only after a second failure, so the user need not give its value.
     for unread in &mut bounded {
-        unread.worst.retain(|key, _| Fact::of_setting(key) != Some(Fact::UncleanElection));
+        unread.worst.retain(|key, _| can_decide(key));
     }
 
     let mut deciding = unbounded;

@@ -82,7 +82,7 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     } else {
         None
     };
-    let request = Request { spec, origin, repeat, notice, inputs };
+    let request = Request { spec, origin, repeat, notice, inputs, settle_command: None };
     let mut session = Session::new(&args.outputs, &request, &base, None, limits, threads::threads(0))?;
     // `sim merge` has no `--verbose`, and is often the only report on its shards.
     session.is_verbose = true;

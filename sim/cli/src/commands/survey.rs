@@ -108,7 +108,8 @@ pub(crate) fn survey(args: &SurveyArgs, invocation: &Invocation) -> Result<Exit,
     };
     check_shard(&spec)?;
     let origin = Origin::of(&spec, named, &args.cluster, invocation)?;
-    let mut request = Request { spec, origin, repeat: Repeat::Run(again), notice: None, inputs: None };
+    let mut request =
+        Request { spec, origin, repeat: Repeat::Run(again), notice: None, inputs: None, settle_command: None };
     request.resume(args.outputs.out.as_deref(), named, &args.cluster, &args.changes, invocation)?;
 
     let spec = &request.spec;

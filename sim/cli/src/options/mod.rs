@@ -14,5 +14,6 @@ pub(crate) mod plan;
 pub(crate) mod project;
 pub(crate) mod repeat;
 pub mod set;
+pub(crate) mod settle;
 pub(crate) mod short_help;
 pub(crate) mod suggest;

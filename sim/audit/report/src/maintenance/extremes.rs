@@ -42,6 +42,11 @@ impl Report {
             for timer in unread.iter().filter(|timer| !timer.is_bounded(kafka)) {
                 report.doubts.push(format!("{}. {}", timer.reason, remedy(&[timer], kafka)));
             }
+            // Without runs, the extremes say nothing about the timers that will decide once there are some.
+            let may_decide = !report.can_simulate || report.extremes.as_ref().is_some_and(|it| it.headline.is_some());
+            for timer in unread.iter().filter(|timer| may_decide || !timer.is_bounded(kafka)) {
+                report.settlement.add_timer(timer, kafka);
+            }
             report
         };
         report.add_unknowns_of_roll(scenario);

@@ -1,6 +1,7 @@
 //! The facts about a roll that neither a live cluster nor a listing shows.
 
 use faultline_scenario::Scenario;
+use faultline_scenario::census::Unread;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::operation::{Operation, Roll};
 use faultline_scenario::roll::{Before, Plan};
@@ -40,11 +41,14 @@ impl Report {
             self.assumed.push(text.to_owned());
         }
 
-        if let Some(problem) = self.unknown_throttle() {
-            self.add_unknown(
-                &problem,
-                "Use --bootstrap-server, or pass --set unread=assume if no broker has a throttle.",
-            );
+        let Some(problem) = self.unknown_throttle() else { return };
+        let remedy = "Use --bootstrap-server, or pass --set unread=assume if no broker has a throttle.";
+        let timing = self.timing.as_ref().and_then(|timing| timing.roll.as_ref());
+        if timing.is_some_and(|roll| roll.next_stop_ns.is_some()) {
+            self.add_unknown(&problem, remedy);
+        } else if self.timing.is_none() && !self.check.subject.census.assumes_unread {
+            // Only the runs will show whether a timer paces the roll.
+            self.settlement.add([Unread::new("", problem, remedy)]);
         }
     }
 
@@ -53,14 +57,14 @@ impl Report {
             self.assumed.push(format!("It does no harm that {problem}."));
         } else {
             self.doubts.push(format!("{problem}. {remedy}"));
+            self.settlement.add([Unread::new("", problem, remedy)]);
         }
     }
 
-    /// Describes the throttled replicas of a listing, if the roll does not wait for them. The rates are dynamic settings
-    /// of the brokers, so no file has them.
+    /// Describes the throttled replicas of a listing. The rates are dynamic settings of the brokers, so no file has
+    /// them.
     fn unknown_throttle(&self) -> Option<String> {
-        let is_paced_by_timer = self.timing.as_ref()?.roll.as_ref()?.next_stop_ns.is_some();
-        if self.source == Source::Live || !is_paced_by_timer {
+        if self.source == Source::Live {
             return None;
         }
 

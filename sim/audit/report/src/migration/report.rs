@@ -21,6 +21,7 @@ use serde_json::{Value, json};
 use super::checklist;
 use crate::report::{CANNOT_JUDGE, Cluster, Rows};
 use crate::sections::Section;
+use crate::settle::Settlement;
 use crate::{page, text};
 
 const PHASES: &str = "before: ZooKeeper mode. joining: brokers restart with the migration flag. dual write: a KRaft \
@@ -55,6 +56,16 @@ impl Report {
     /// Returns whether it can start, and meets the goal in every phase.
     pub fn meets_goal(&self) -> bool {
         self.cluster.unread.is_empty() && !self.lacks_version() && self.can_start() && !self.cells().any(misses)
+    }
+
+    /// Returns the unread parts that withhold its verdict.
+    pub fn settlement(&self) -> Settlement {
+        let mut settlement = Settlement::default();
+        settlement.add_audit(&self.cluster);
+        if self.lacks_version() {
+            settlement.add_version();
+        }
+        settlement
     }
 
     /// Returns whether the runs had to use an idealised Kafka, which always can migrate.
@@ -428,6 +439,7 @@ impl Report {
             "type": "migration", "scenario": self.rehearsal.scenario.name, "goal": self.cluster.goal,
             "can_start": self.can_start(), "goal_met": self.meets_goal(), "headline": self.headline(),
             "undecided": self.verdict().0 == CANNOT_JUDGE, "unread": Vec::from_iter(crate::json::unread(&self.cluster)),
+            "settle_command": crate::json::settle_command(&self.commands),
             "violations": self.violated().count(), "controller_sites": self.controller_sites(),
             "seeds": format!("{}..{}", self.seeds.0, self.seeds.1), "not_simulated": self.not_simulated,
             "assumptions": self.cluster.subject.census.guesses,

@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use faultline_audit::migration::Planned;
 use faultline_audit::{Input, Request};
 
-use super::{AuditArgs, AuditOptions, same_audit, show, start, timelines, write};
+use super::{AuditArgs, AuditOptions, same_audit, settle_all, show, start, timelines, write};
 use crate::options::args::Format;
 use crate::options::invocation::Invocation;
 use crate::{Exit, Failure, output};
@@ -44,7 +44,8 @@ pub(super) fn audit(
         let kinds = args.survive.iter().filter_map(|kind| Some(kind.to_possible_value()?.get_name().to_owned()));
         words.extend(["--survive".to_owned(), Vec::from_iter(kinds).join(",")]);
     }
-    report.commands = timelines(&words, report.notable());
+    report.commands = Vec::from_iter(settle_all(&report.settlement(), args, invocation));
+    report.commands.extend(timelines(&words, report.notable()));
     let mut out = output::report(args.format);
     match args.format {
         Format::Text => write!(out, "{}", report.text())?,

@@ -19,6 +19,7 @@ use std::io::Write;
 use std::sync::Arc;
 use std::time::Duration;
 
+use faultline_audit::settle::Settlement;
 use faultline_campaigns::fuzz::case::Forks;
 use faultline_campaigns::fuzz::measured::Measured;
 use faultline_campaigns::fuzz::own::{self, Cases, Options, UnreadValues};
@@ -52,7 +53,7 @@ use super::kubernetes;
 use crate::options::changes::{Changes, length};
 use crate::options::invocation::Invocation;
 use crate::options::kafka_jars::with_jars;
-use crate::options::{gate, plan};
+use crate::options::{gate, plan, settle};
 use crate::{Exit, Failure, campaign as threads, guests, input, output};
 
 /// Seed range used if neither `--seeds` nor `--for` is given.
@@ -205,10 +206,8 @@ fn request(
     if profile == Profile::Operations && !scenario.cluster.has_kafka() {
         guests::refuse(&scenario, "--profile operations", "its steps need a Kafka cluster")?;
     }
-    let mut unread = Vec::new();
-    for (id, census) in scenario.cluster_ids().zip(&censuses).filter(|(_, census)| !census.assumes_unread) {
-        unread.extend(census.all_unread(&scenario.seen_from(id)));
-    }
+    let settlement = Settlement::of_campaign(&scenario, &censuses);
+    let unread = settlement.parts();
     let stored = match args.outputs.out.as_deref() {
         Some(directory) if !unread.is_empty() && directory.is_dir() => read_spec(directory)?,
         _ => None,
@@ -245,7 +244,7 @@ fn request(
         // Generated clusters replace the user's.
         scenario: own::with_unread(
             &given_settings.add_to(&options.write(&scenario)),
-            if configuration.is_generated() { &[] } else { &unread },
+            if configuration.is_generated() { &[] } else { unread },
             unread_values,
         ),
         profile,
@@ -258,7 +257,8 @@ fn request(
     check_shard(&spec)?;
     let origin = Origin::of(&spec, args.scenario(), &args.cluster, invocation)?;
     let repeat = Repeat::new(args, &spec, &implied, invocation);
-    Ok((Request { origin, repeat, spec, notice, inputs: None }, censuses))
+    let settle_command = settle::command_for(&settlement, args.named.as_deref(), &args.cluster, invocation);
+    Ok((Request { origin, repeat, spec, notice, inputs: None, settle_command }, censuses))
 }
 
 /// Gives the unread settings their favourable values, as the audit does, so that a failure holds whatever they are.

@@ -48,6 +48,8 @@ pub(crate) struct Request {
     pub notice: Option<String>,
     /// The digests to store with the campaign.
     pub inputs: Option<Inputs>,
+    /// The command that settles all unread parts of the input.
+    pub settle_command: Option<String>,
 }
 
 impl Request {

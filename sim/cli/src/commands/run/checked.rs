@@ -3,11 +3,13 @@
 use std::io::Write;
 
 use faultline_audit::maintenance::{Report, Source};
+use faultline_audit::settle::SETTLE_ALL;
 use faultline_audit_core::advice::Origin;
 use faultline_audit_core::advice::maintenance::{Rerun, missed_limits};
 use faultline_report::rerun::budget::Budget;
 use faultline_report::result::gates::Gates;
 use faultline_report::result::outcome::{Reporter, RunReport};
+use faultline_report::text::next_step;
 use faultline_scenario::Scenario;
 
 use super::print::{OutputFlags, enforce};
@@ -24,6 +26,8 @@ pub(super) struct Checked {
     pub scenario: Scenario,
     /// The same with the other clusters of the input.
     pub whole: Scenario,
+    /// The command that settles all unread parts, if they leave the verdict open.
+    pub settle_command: Option<String>,
 }
 
 /// The check of a command that has a run too. Its fixes wait for the run's verdict.
@@ -45,7 +49,12 @@ impl Checked {
             Format::Json => {}
             Format::Text if output.quiet && self.report.is_safe() => {}
             Format::Text if output.quiet => writeln!(out, "{}", self.report.first_line())?,
-            Format::Text => write!(out, "{}", self.report.text(output.laws))?,
+            Format::Text => {
+                write!(out, "{}", self.report.text(output.laws))?;
+                if let Some(command) = &self.settle_command {
+                    write!(out, "\nWhat next\n{}", next_step(SETTLE_ALL, command))?;
+                }
+            }
         }
         Ok(out.flush()?)
     }
@@ -68,7 +77,11 @@ impl Checked {
             reruns::rerun(reruns::FIXES, out, || self.report.find_fixes(&self.scenario, gates, origin, rerun, budget))?;
         }
         match output.format {
-            Format::Json => writeln!(out, "{}", self.report.json())?,
+            Format::Json => {
+                let mut line = self.report.json();
+                line["settle_command"] = self.settle_command.clone().into();
+                writeln!(out, "{line}")?;
+            }
             Format::Text => write!(out, "{}", self.report.fix_text(output.laws))?,
         }
         Ok(out.flush()?)

@@ -19,6 +19,7 @@ use crate::options::args::{Format, RunArgs, RunFlags};
 use crate::options::cluster::Chosen;
 use crate::options::invocation::Invocation;
 use crate::options::live::LiveArgs;
+use crate::options::settle;
 use crate::{Exit, Failure};
 
 /// Makes the check; `None` if the command asks for something else. `scenario` is the chosen one with its final faults.
@@ -69,6 +70,12 @@ pub(super) fn check(
         return if is_planned_stop(&args.flags, invocation) { Err(Failure::Input(why.to_owned())) } else { Ok(None) };
     }
 
+    if census.is_assumed {
+        let name = chosen.scenario.name_of_cluster(id).unwrap_or_default();
+        let remedy = "Pass its files too, or read it with --bootstrap-server.";
+        census.add_unread(Unread::new(name, "no file describes this cluster", remedy).hiding(Fact::ALL));
+    }
+
     if invocation.jars.given().is_some() {
         let why = "the check before maintenance starts from a cluster's current state, which only the models can do";
         return Err(Failure::Input(format!("--kafka-jars: {why}")));
@@ -100,7 +107,10 @@ pub(super) fn check(
     }
 
     let report = Report::new(&scenario, census.clone(), source, gates).map_err(Failure::Input)?;
-    Ok(Some(Checked { report, source, scenario, whole }))
+    let settle_command = report
+        .settlement()
+        .and_then(|open| settle::command_for(open, args.scenario.as_deref(), &args.cluster, invocation));
+    Ok(Some(Checked { report, source, scenario, whole, settle_command }))
 }
 
 /// Prints the answer for the stop of a server that a migration hides, and returns its exit status.

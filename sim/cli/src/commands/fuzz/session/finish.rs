@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use faultline_audit::settle::SETTLE_ALL;
 use faultline_campaigns::fuzz::case::NOT_REPRODUCIBLE;
 use faultline_campaigns::fuzz::own::{self, Options};
 use faultline_campaigns::fuzz::report::ending::{Ending, Stop};
@@ -15,6 +16,7 @@ use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::{Store, write_atomically};
 use faultline_campaigns::fuzz::summary::summarise;
 use faultline_campaigns::fuzz::{annotate, junit, known_bugs, reduced};
+use faultline_report::text::next_step;
 use faultline_scenario::swarm::Configuration;
 
 use super::{Session, wants_annotations};
@@ -149,6 +151,9 @@ impl Session {
 
         writeln!(out, "{}{}", report.closing(), report.impacts.figures())?;
         write!(out, "{}", report::text(&report, self.dir(), more, self.is_verbose))?;
+        if let Some(command) = self.settle_command.as_ref().filter(|_| report.impacts.is_undecided()) {
+            write!(out, "\nWhat next\n{}", next_step(SETTLE_ALL, command))?;
+        }
         if wants_annotations(outputs.annotate) {
             out.write_annotations(&annotations(&report))?;
         }

@@ -54,6 +54,8 @@ pub(crate) struct Session {
     /// The name of the cluster in the first line.
     cluster: String,
     repeat: Repeat,
+    /// See [`Request::settle_command`].
+    settle_command: Option<String>,
     /// The limits of the campaign, and [`Request::notice`].
     notices: Vec<String>,
     /// The notes on the sample that stands for the cluster.
@@ -172,6 +174,7 @@ impl Session {
             planned: total,
             cluster: request.origin.clusters(spec),
             repeat,
+            settle_command: request.settle_command.clone(),
             notices: notices::limits(spec, base).into_iter().chain(request.notice.clone()).collect(),
             sampling: notices::sampling(spec, base),
             is_verbose: false,
