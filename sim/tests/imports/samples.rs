@@ -62,7 +62,7 @@ fn a_pool_of_controllers_means_kraft() {
 fn the_version_of_bitnamis_chart_decides_what_its_values_mean() {
     let import = sample("bitnami-chart-version", &["."]);
     assert_eq!(import.sites(), "site: brokers 0, 1, 2; controllers 0, 1, 2");
-    import.reports("values.yaml:2: `kafka.replicaCount`: version 26 of the chart ignores it");
+    import.reports("values.yaml:2: `kafka.replicaCount`: version 26.8 of the chart ignores it");
     import.reports("values.yaml:6: `kafka.zookeeper`: the chart starts no ZooKeeper");
 }
 

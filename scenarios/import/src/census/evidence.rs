@@ -75,6 +75,10 @@ pub(crate) struct Evidence {
     pub(crate) has_automatic_racks: bool,
     /// Whether nothing keeps a scheduler from putting all voters into one site.
     pub(crate) has_unconstrained_voters: bool,
+    /// Whether nothing keeps a scheduler from putting rack-aware brokers into one site.
+    has_unspread_brokers: bool,
+    /// The guesses about the release of an operator or a chart.
+    pub(crate) guesses: Vec<String>,
     /// Whether the number of MSK's client subnets is unknown.
     pub(crate) has_assumed_subnets: bool,
     /// The cluster as Terraform's topics refer to it.
@@ -121,6 +125,13 @@ impl Evidence {
             Some(site) if is_scheduled && sites == Sites::Rack => Some(site.basis),
             _ => None,
         };
+        let is_pinned = source.site.as_ref().is_some_and(|site| site.basis == Basis::Pinned);
+        self.has_unspread_brokers |= source.is_unspread && !is_pinned;
+        for guess in &source.guesses {
+            if !self.guesses.contains(guess) {
+                self.guesses.push(guess.clone());
+            }
+        }
         self.has_unnamed_sites |= basis == Some(Basis::Unnamed);
         if matches!(sites, Sites::Spread(_)) || basis.is_some_and(|basis| basis != Basis::Pinned) {
             self.unplaced_brokers.push(host);
@@ -141,6 +152,7 @@ impl Evidence {
     fn add_origins(&self, answers: &Answers, census: &mut Census) {
         let is_assumed = |fact| match fact {
             Fact::Nodes => self.has_assumed_brokers,
+            Fact::Sites if self.has_unspread_brokers => true,
             Fact::Sites => self.has_unnamed_sites || self.has_assumed_subnets || !self.unplaced_voters.is_empty(),
             _ => self.platform == Platform::Msk,
         };
@@ -187,6 +199,9 @@ impl Evidence {
     pub(crate) fn add_guesses(&self, scenario: &Scenario, answers: &Answers, census: &mut Census) {
         let Scenario { topology, cluster, workload, .. } = scenario;
         self.add_origins(answers, census);
+        for guess in &self.guesses {
+            census.guess(guess.clone());
+        }
         census.voter_lists.clone_from(&self.voter_lists);
         if self.has_written_racks {
             census.site_groups = site_groups::of(scenario);
@@ -237,6 +252,12 @@ impl Evidence {
             let mut others = self.unplaced_brokers.iter().filter(|other| *other != host);
             others.any(|other| topology.site_name_of(*other) == topology.site_name_of(*host))
         };
+
+        if self.has_unspread_brokers {
+            let sentence = "No rule spreads the brokers over the zones, so all may be in one, but they are assumed to be \
+                            spread; add topologySpreadConstraints, or pass the output of `kubectl get pods,nodes -o yaml`.";
+            census.guess_until(sentence.to_owned(), site_keys(scenario, &self.unplaced_brokers));
+        }
 
         // With one broker per site, another order would only rename the sites.
         if has_placement && self.unplaced_brokers.iter().any(shares_site) {

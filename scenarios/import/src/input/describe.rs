@@ -85,7 +85,7 @@ pub(crate) fn read(
     let fields = &Fields::default();
     let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
     let mut read = if has(strimzi::is_kafka) {
-        let groups = strimzi::read(&documents, fields, findings);
+        let groups = strimzi::read(&documents, fields, read_file, findings);
         Read { groups, replicators: mirror_maker::strimzi::read(&documents, fields, findings), ..Read::default() }
     } else if has(mirror_maker::strimzi::is_its) {
         let specified = |replicator: Replicator| {

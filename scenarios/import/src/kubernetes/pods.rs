@@ -73,7 +73,8 @@ pub(crate) fn place(documents: &[Document<'_>], groups: &mut [Group], findings: 
 
     if are_all_placed {
         findings.evidence.has_unconstrained_voters = false;
-        findings.assumptions.retain(|note| note.kind != NoteKind::Assumed || !note.text.contains(" evenly over "));
+        let is_guess = |kind| matches!(kind, NoteKind::Assumed | NoteKind::Warning);
+        findings.assumptions.retain(|note| !is_guess(note.kind) || !note.text.contains(" evenly over "));
     }
 }
 

@@ -47,6 +47,8 @@ pub(crate) struct Constraints {
     /// Whether `allowed` names regions, inside which pods may still be spread over zones.
     are_regions: bool,
     spread: Option<Spread>,
+    /// The line whose rack awareness implies `spread`, if no rule enforces it.
+    unenforced: Option<(String, usize)>,
     /// File and line of the first constraint.
     origin: Option<(String, usize)>,
 }
@@ -158,6 +160,26 @@ impl Constraints {
         self.add_spread(place, label, count, false)
     }
 
+    /// Whether the pods are spread over sites, or confined to one zone.
+    pub(crate) fn decide_sites(&self) -> bool {
+        self.spread.is_some() || self.allowed.len() == 1 && !self.are_regions
+    }
+
+    /// Like [`Self::spread_over`], for rack awareness that copies a label to `broker.rack` and does not affect scheduling.
+    pub(crate) fn take_racks_from(&mut self, place: Place<'_>, label: &str) -> bool {
+        let is_enforced = self.decide_sites();
+        let has_sites = self.spread_over(place, label, None);
+        if has_sites && !is_enforced {
+            self.unenforced = Some((place.file.to_owned(), place.line));
+        }
+        has_sites
+    }
+
+    /// Whether the pods are only assumed to be spread over their racks.
+    pub(crate) fn is_unspread(&self) -> bool {
+        self.unenforced.is_some()
+    }
+
     fn add_spread(&mut self, place: Place<'_>, label: &str, count: Option<usize>, is_exclusive: bool) -> bool {
         // Every pod is simulated on a host of its own anyway.
         if label.ends_with("hostname") {
@@ -259,6 +281,17 @@ pub(crate) fn assign(sets: &[Set<'_>], findings: &mut Findings) -> Vec<Vec<Optio
         let text = format!("no constraint spreads the pods of `{}`; placing them evenly over the sites", set.name);
         findings.assume(set.place, text);
         findings.evidence.has_unconstrained_voters |= set.is_voter;
+    }
+    let brokers: usize = used().filter(|set| set.is_broker).map(|set| set.pods).sum();
+    for set in used().filter(|_| sites.len() > 1 && brokers > 1) {
+        if let Some((file, line)) = &set.constraints.unenforced {
+            let text = format!(
+                "rack awareness does not spread the pods of `{}` evenly over the racks, and no constraint does; add \
+                 `topologySpreadConstraints`",
+                set.name
+            );
+            findings.warn(Place { file, line: *line }, text);
+        }
     }
     distribute(sets, &sites, is_confined)
 }

@@ -8,7 +8,11 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 use super::copies::Replicator;
 use crate::input::describe::Document;
 use crate::kubernetes::fields::Fields;
+use crate::kubernetes::releases::Releases;
+use crate::kubernetes::releases::table::CONNECTOR_WINS;
+use crate::kubernetes::strimzi::operator;
 use crate::properties::Property;
+use crate::properties::release::Named;
 use crate::properties::source::Source;
 use crate::{Findings, MIRRORS_NOTHING, Place};
 
@@ -17,7 +21,8 @@ const REPLICAS: usize = 3;
 pub(super) const SOURCE: &str = "sourceConnector";
 pub(super) const CHECKPOINTS: &str = "checkpointConnector";
 pub(super) const HEARTBEATS: &str = "heartbeatConnector";
-/// The fields that select topics and groups, with their properties. Later ones take precedence.
+/// The fields that select topics and groups, with their properties. Later ones take precedence, and all
+/// override a connector's `config` (`KafkaMirrorMaker2Connectors`).
 const PATTERNS: [(&str, &str); 6] = [
     ("topicsPattern", "topics"),
     ("topicsBlacklistPattern", "topics.exclude"),
@@ -26,6 +31,8 @@ const PATTERNS: [(&str, &str); 6] = [
     ("groupsBlacklistPattern", "groups.exclude"),
     ("groupsExcludePattern", "groups.exclude"),
 ];
+/// The fields of a mirror or a connector that the API `v1` lacks. Kubernetes refuses or drops them.
+const NOT_IN_V1: [&str; 4] = ["topicsBlacklistPattern", "groupsBlacklistPattern", HEARTBEATS, "pause"];
 /// The properties on which the source and the checkpoint connector must agree, with their defaults. The checkpoint
 /// connector would otherwise look for offset syncs in the wrong place, or name the wrong topics.
 const SHARED: [(&str, &str); 3] = [
@@ -49,9 +56,17 @@ pub(crate) fn is_its(document: &Node) -> bool {
 /// Reads all such resources.
 pub(crate) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut Findings) -> Vec<Replicator> {
     let mut all = Vec::new();
-    for Document { file, node } in documents.iter().filter(|document| is_its(&document.node)) {
-        let resource = Resource { file, fields, findings, aliases: Vec::new(), properties: Vec::new() };
-        all.push(Replicator::Found(resource.read(fields.enter(node, &["spec"]).unwrap_or(node), node.at.line)));
+    for document in documents.iter().filter(|document| is_its(&document.node)) {
+        let Document { file, node } = document;
+        let spec = fields.enter(node, &["spec"]).unwrap_or(node);
+        let kafka = spec.text("version").and_then(Named::parse);
+        let stated = operator::stated(document, documents, &|_| None);
+        let releases = &operator::releases(document, spec, stated, kafka.as_ref(), findings);
+        let is_v1 = operator::api(node) == Some("v1");
+        let resource =
+            Resource { file, fields, findings, releases, is_v1, aliases: Vec::new(), properties: Vec::new() };
+        all.push(Replicator::Found(resource.read(spec, node.at.line)));
+        findings.evidence.guesses.extend(releases.guesses());
     }
     all
 }
@@ -60,6 +75,9 @@ struct Resource<'a> {
     file: &'a str,
     fields: &'a Fields,
     findings: &'a mut Findings,
+    releases: &'a Releases,
+    /// Whether the resource uses the API `v1`.
+    is_v1: bool,
     aliases: Vec<String>,
     properties: Vec<Property>,
 }
@@ -111,6 +129,10 @@ impl Resource<'_> {
         if !self.aliases.contains(&alias) {
             self.aliases.push(alias.clone());
         }
+        // The names of the workers' group and topics do not affect a run.
+        for name in ["groupId", "configStorageTopic", "offsetStorageTopic", "statusStorageTopic"] {
+            self.fields.take(cluster, &[name]);
+        }
         self.copy(cluster, &["bootstrapServers"], &alias, "bootstrap.servers");
         for option in self.fields.options(cluster, &["config"]) {
             self.set(&alias, &option.key, &option.value, option.line);
@@ -126,11 +148,18 @@ impl Resource<'_> {
             let text = format!("no effect: {flow} {MIRRORS_NOTHING} its topics, because it has no running `{SOURCE}`");
             self.findings.warn(Place { file: self.file, line }, text);
         }
-        for (field, key) in PATTERNS {
-            self.copy(mirror, &[field], flow, key);
-        }
         for connector in [HEARTBEATS, CHECKPOINTS, SOURCE] {
-            self.connector(mirror, connector, flow);
+            if self.field(mirror, connector).is_some() {
+                self.connector(mirror, connector, flow);
+            }
+        }
+        for (field, key) in PATTERNS {
+            if self.field(mirror, field).is_some() {
+                self.copy(mirror, &[field], flow, key);
+            }
+        }
+        for (end, alias) in [("source", from), ("target", to)] {
+            self.redirect(mirror, end, alias);
         }
 
         self.copy(mirror, &[SOURCE, "tasksMax"], flow, "tasks.max");
@@ -150,10 +179,34 @@ impl Resource<'_> {
         }
     }
 
+    /// Returns a field of a mirror or a connector, unless the resource's API lacks it.
+    fn field<'n>(&self, node: &'n Node, name: &str) -> Option<&'n Node> {
+        let field = self.fields.enter(node, &[name])?;
+        if self.is_v1 && NOT_IN_V1.contains(&name) {
+            self.fields.skip(field, "the API `v1` has no such field");
+            return None;
+        }
+        Some(field)
+    }
+
+    /// Applies the address that the source connector's `config` gives to one end of a mirror, if the operator keeps it.
+    fn redirect(&mut self, mirror: &Node, end: &str, alias: &str) {
+        let key = format!("{end}.cluster.bootstrap.servers");
+        let Some(node) = self.fields.enter(mirror, &[SOURCE, "config", &key]) else { return };
+        let place = Place { file: self.file, line: node.at.line };
+        if self.releases.assume(CONNECTOR_WINS, place, self.findings) {
+            self.set(alias, "bootstrap.servers", node.scalar().unwrap_or_default(), place.line);
+        } else {
+            self.findings
+                .warn(place, format!("no effect: Strimzi replaces `{key}` with the cluster's `bootstrapServers`"));
+        }
+    }
+
     /// Returns whether a connector is declared, and neither paused nor stopped.
     fn runs(&self, mirror: &Node, connector: &str) -> bool {
-        let Some(connector) = self.fields.enter(mirror, &[connector]) else { return false };
-        let is_paused = self.fields.flag(connector, &["pause"]) == Some(true);
+        let Some(connector) = self.field(mirror, connector) else { return false };
+        let is_paused =
+            self.field(connector, "pause").is_some() && self.fields.flag(connector, &["pause"]) == Some(true);
         self.fields.text(connector, &["state"]).map_or(!is_paused, |state| state == "running")
     }
 
@@ -166,12 +219,24 @@ impl Resource<'_> {
         }
         for Property { line, key, value } in self.fields.options(mirror, &[connector, "config"]) {
             let reader = reader_of(&key);
-            if reader == connector && connector != HEARTBEATS {
+            let place = Place { file: self.file, line };
+            let pattern = PATTERNS.iter().rfind(|(field, own)| *own == key && self.field(mirror, field).is_some());
+            if let Some((field, _)) = pattern {
+                if mirror.text(field) != Some(value.as_str()) {
+                    self.findings
+                        .warn(place, format!("no effect: `{field}` overrides `{key}` in a connector's `config`"));
+                }
+            } else if key == "tasks.max" {
+                // `AbstractConnectorSpec.FORBIDDEN_PARAMETERS`
+                self.findings.warn(place, format!("no effect: Strimzi forbids `{key}` in `config`; set `tasksMax`"));
+            } else if key.ends_with(".cluster.bootstrap.servers") {
+                // `redirect` applies it.
+            } else if reader == connector && connector != HEARTBEATS {
                 self.set(flow, &key, &value, line);
             } else if reader == CHECKPOINTS && setting(mirror, CHECKPOINTS, &key).is_none() {
                 let text =
                     format!("no effect: only `{CHECKPOINTS}` reads `{key}`; move it to that connector's `config`");
-                self.findings.warn(Place { file: self.file, line }, text);
+                self.findings.warn(place, text);
             }
         }
     }

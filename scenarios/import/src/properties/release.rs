@@ -40,6 +40,11 @@ impl Named {
         Some(Self { release, unknown: Some(name.to_owned()) })
     }
 
+    /// Returns the version as the file has it.
+    pub(crate) fn written(&self) -> String {
+        self.unknown.clone().unwrap_or_else(|| self.release.to_string())
+    }
+
     /// Returns the assumption to report. `release` is this version in the cluster's mode.
     pub(crate) fn remark(&self, release: impl fmt::Display) -> String {
         let unknown = self

@@ -6,16 +6,11 @@ use faultline_types::time::Span;
 use super::checks::Ports;
 use super::kubelet::{GRACE, PROBES, Section, probe};
 use super::mark_unread;
+use crate::kubernetes::releases::Version;
+use crate::kubernetes::releases::table::{CUSTOM_PROBE_WINS, MIN_READY, PGREP};
 use crate::properties::release::{Named, is_since};
 use crate::{Findings, Place};
 
-/// First version of Bitnami's chart whose liveness probe runs `pgrep -f kafka` (bitnami/charts#26134). Earlier ones
-/// connect to the same port as the other probes.
-const PGREP: [u32; 3] = [28, 2, 6];
-/// First version with `minReadySeconds`.
-const MIN_READY: [u32; 3] = [26, 3, 0];
-/// First version in which a custom probe replaces the chart's own even if that is enabled.
-const CUSTOM_PROBE_WINS: [u32; 3] = [18, 4, 4];
 const GIVE_VERSION: &str = "give the chart's version in a Chart.yaml next to the values";
 
 /// Reads the values of Confluent's `cp-kafka`, whose StatefulSet sets no probes and no grace period.
@@ -50,8 +45,8 @@ pub(crate) fn confluent_operator(pod: &Section<'_>) -> Option<Timers> {
 pub(crate) struct Bitnami<'a> {
     pub(crate) place: Place<'a>,
     pub(crate) values: &'a Section<'a>,
-    /// The chart's version or range of versions, if a file states it.
-    pub(crate) version: Option<&'a str>,
+    /// The newest version that Helm may pick, if a file limits it.
+    pub(crate) version: Option<Version>,
     pub(crate) release: Option<&'a Named>,
     /// The section of the StatefulSet, `controller` or `broker`; `None` before version 24.
     pub(crate) section: Option<&'a str>,
@@ -70,7 +65,7 @@ impl Bitnami<'_> {
         }
         section.read_lifecycle(&mut timers, "lifecycleHooks");
         section.read_pod_management(&mut timers, "Parallel");
-        if self.section.is_some() && !self.is_before(MIN_READY) {
+        if self.section.is_some() && !self.is_before(MIN_READY.since) {
             section.read_min_ready(&mut timers);
         }
 
@@ -87,7 +82,7 @@ impl Bitnami<'_> {
                 section.get(custom).is_some_and(|node| node.scalar().is_some() || !node.entries().is_empty());
             let is_enabled = node.and_then(|node| section.fields.flag(node, &["enabled"]));
             let is_enabled = is_enabled.unwrap_or(kind != ProbeKind::Startup);
-            let is_custom = is_custom && !(is_enabled && self.is_before(CUSTOM_PROBE_WINS));
+            let is_custom = is_custom && !(is_enabled && self.is_before(CUSTOM_PROBE_WINS.since));
             if let Some(node) = node
                 && (is_custom || !is_enabled)
             {
@@ -130,14 +125,14 @@ impl Bitnami<'_> {
         timers
     }
 
-    fn is_before(&self, first: [u32; 3]) -> bool {
-        self.version.and_then(newest_in_range).is_some_and(|version| version < first)
+    fn is_before(&self, first: Version) -> bool {
+        self.version.is_some_and(|version| version < first)
     }
 
     /// Returns whether the liveness probe only looks for the process, or `None` if nothing dates the chart.
     fn runs_pgrep(&self, findings: &mut Findings) -> Option<bool> {
-        if let Some(version) = self.version.and_then(newest_in_range) {
-            return Some(version >= PGREP);
+        if let Some(version) = self.version {
+            return Some(version >= PGREP.since);
         }
         if self.section.is_none() {
             return Some(false);
@@ -184,16 +179,4 @@ impl Bitnami<'_> {
         }
         ports
     }
-}
-
-/// Returns the version that Helm picks for `28.1.0`, `28.x`, `~28.1.0` or `^28.1.0`, with `u32::MAX` for the newest.
-fn newest_in_range(range: &str) -> Option<[u32; 3]> {
-    let fixed = match range.chars().next()? {
-        '^' => 1,
-        '~' => 2,
-        _ => 3,
-    };
-    let parts = range.trim_start_matches(['~', '^', '=', 'v', ' ']).split('.').take(fixed);
-    let mut numbers = parts.map_while(|part| part.parse().ok()).fuse();
-    Some([numbers.next()?, numbers.next().unwrap_or(u32::MAX), numbers.next().unwrap_or(u32::MAX)])
 }

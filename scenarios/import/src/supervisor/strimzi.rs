@@ -3,14 +3,14 @@
 use faultline_scenario::supervisor::{self, Check, Platform, ProbeKind, Timers};
 
 use super::kubelet::{Section, probe};
-use crate::properties::release::{Named, is_since};
 
 /// `ProbeUtils.DEFAULT_HEALTHCHECK_OPTIONS`, in seconds. A probe that omits these fields has the same (`StrimziProbe`).
 const INITIAL_DELAY: u64 = 15;
 const TIMEOUT: u64 = 5;
 
-/// Reads the timers of a pool's nodes. `kafka` is `spec.kafka`, whose probes apply to all pools.
-pub(crate) fn read(kafka: &Section<'_>, pool: &Section<'_>, is_broker: bool, release: Option<&Named>) -> Timers {
+/// Reads the timers of a pool's nodes. `kafka` is `spec.kafka`, whose probes apply to all pools. Its pod template
+/// applies if `inherits_pod` is set.
+pub(crate) fn read(kafka: &Section<'_>, pool: &Section<'_>, is_broker: bool, inherits_pod: bool) -> Timers {
     let mut timers = supervisor::defaults(Platform::Strimzi);
 
     // In KRaft mode, `kafka_liveness.sh` looks for a Java process. In ZooKeeper mode (up to Strimzi 0.45) it requires a
@@ -22,11 +22,7 @@ pub(crate) fn read(kafka: &Section<'_>, pool: &Section<'_>, is_broker: bool, rel
     let check = if is_broker { Check::Running } else { Check::Listener };
     kafka.read_probe(&mut timers, ProbeKind::Readiness, "readinessProbe", probe(check, INITIAL_DELAY, TIMEOUT));
 
-    // A pool's pod template replaces the cluster's as a whole (`KafkaPool.processTemplate`). Before Strimzi 0.49, which
-    // runs no Kafka 3, any template of a pool does.
-    let is_old = release.is_some_and(|named| !is_since(named.release, "4.0.0"));
-    let has_own = pool.child("template").get("pod").is_some() || is_old && pool.get("template").is_some();
-    let owner = if has_own { pool } else { kafka };
+    let owner = if inherits_pod { kafka } else { pool };
     owner.child("template").child("pod").read_grace(&mut timers);
     timers
 }

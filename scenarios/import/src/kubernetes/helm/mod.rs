@@ -2,52 +2,35 @@
 //!
 //! Values files contain only overrides, so the charts' defaults are built in here.
 //!
-//! [`mod@values`] merges several files, [`release`] extracts the values from a resource of Flux or Argo CD, and
-//! [`chart`] finds the version of Bitnami's chart.
+//! [`mod@values`] merges several files, [`release`] extracts the values from a resource of Flux or Argo CD, [`chart`]
+//! finds the version of Bitnami's chart, and [`options`] reads the brokers' properties.
 
 mod chart;
+mod options;
 pub(crate) mod release;
 pub(crate) mod values;
 
+use faultline_scenario::census::Fact;
 use faultline_scenario::supervisor::Timers;
 use faultline_scenario::yaml::node::Node;
 
-use self::chart::{KRAFT_BY_DEFAULT, KRAFT_ONLY, SECTIONS};
-use super::fields::{EPHEMERAL, Fields, boolean, broker_options, embedded, is_enabled};
+use self::chart::{Versions, is_filled};
+pub use self::options::{ChartKeys, chart_keys};
+use super::fields::{EPHEMERAL, Fields, boolean, broker_options, is_enabled};
+use super::releases::Releases;
+use super::releases::table::{KRAFT_BY_DEFAULT, KRAFT_ONLY, Product, SECTIONS};
 use super::scheduling::{self, Constraints, Set, Site, ZONE_LABEL};
 use crate::assemble::managed::{self, Member, Server};
 use crate::assemble::separate::Group;
 use crate::container::images::Image;
 use crate::input::describe::{Document, Lines};
-use crate::properties::Property;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
+use crate::remarks::findings::Hidden;
 use crate::supervisor::charts::{self, Bitnami};
 use crate::supervisor::kubelet::Section;
 use crate::{Beside, Findings, Place, supervisor};
 
-/// Values of Bitnami's chart, each with the broker property that it sets.
-const OPTIONS: &[(&str, &str)] = &[
-    ("defaultReplicationFactor", "default.replication.factor"),
-    ("offsetsTopicReplicationFactor", "offsets.topic.replication.factor"),
-    ("transactionStateLogReplicationFactor", "transaction.state.log.replication.factor"),
-    ("transactionStateLogMinIsr", "transaction.state.log.min.isr"),
-    ("numPartitions", "num.partitions"),
-    ("autoCreateTopicsEnable", "auto.create.topics.enable"),
-    ("deleteTopicEnable", "delete.topic.enable"),
-    ("maxMessageBytes", "message.max.bytes"),
-    ("logRetentionHours", "log.retention.hours"),
-    ("logFlushIntervalMessages", "log.flush.interval.messages"),
-    ("logFlushIntervalMs", "log.flush.interval.ms"),
-    ("logRetentionBytes", "log.retention.bytes"),
-    ("logRetentionCheckIntervalMs", "log.retention.check.interval.ms"),
-    ("logSegmentBytes", "log.segment.bytes"),
-    ("logsDirs", "log.dirs"),
-    ("numIoThreads", "num.io.threads"),
-    ("numNetworkThreads", "num.network.threads"),
-    ("numRecoveryThreadsPerDataDir", "num.recovery.threads.per.data.dir"),
-    ("zookeeperConnectionTimeoutMs", "zookeeper.connection.timeout.ms"),
-];
 /// Values that only a Kafka chart has.
 const KAFKA_ONLY_VALUES: &[&str] =
     &["defaultReplicationFactor", "offsetsTopicReplicationFactor", "externalZookeeper", "kraft", "minBrokerId"];
@@ -122,8 +105,9 @@ struct Reader<'a> {
     fields: &'a Fields,
     /// Prefix of the pods' names.
     name: &'a str,
-    /// Major version of Bitnami's chart, if it is known.
-    major: Option<u32>,
+    chart: Chart,
+    /// The versions of Bitnami's chart; any for another chart.
+    versions: Versions,
     release: Option<Named>,
 }
 
@@ -139,6 +123,15 @@ struct Pods<'a> {
     is_voter: bool,
 }
 
+/// The sites of a StatefulSet's pods.
+struct Placement {
+    sites: Vec<Option<Site>>,
+    /// Whether each pod takes its site as `broker.rack`.
+    has_racks: bool,
+    /// Whether no constraint spreads the pods over those racks.
+    is_unspread: bool,
+}
+
 /// Returns the cluster that a chart starts, and reports the values that are not imported. `installed` is the chart's
 /// version in a resource of Flux or Argo CD.
 pub(crate) fn read(
@@ -150,14 +143,18 @@ pub(crate) fn read(
 ) -> Group {
     let Some((chart, values)) = values(node) else { return Group::default() };
     let fields = &Fields::of_values();
-    let version = if chart == Chart::Bitnami { chart::version(file, read_file, findings) } else { None };
-    let (major, version) = version.unzip();
-    let release = image(values, fields).kafka().or_else(|| chart::release(major?));
     let name = fields.text(values, &["fullnameOverride"]).or(fields.text(node, &["fullnameOverride"]));
     let name = name.unwrap_or(if chart == Chart::Confluent { "cp-kafka" } else { "kafka" });
     let line = values.entries().first().map_or(values.at.line, |(key, _)| key.at.line);
     fields.parsed(values, &["enabled"], |enabled| boolean(enabled).filter(|is_on| *is_on));
-    let reader = Reader { place: Place { file, line }, values, fields, name, major, release };
+    let place = Place { file, line };
+    let release = image(values, fields).kafka();
+    let versions = match chart {
+        Chart::Bitnami => Versions::find(place, values, installed, release.as_ref(), read_file, findings),
+        _ => Versions { releases: Releases::any(Product::Bitnami), stated: None },
+    };
+    let release = release.or_else(|| versions.stated.and_then(|_| versions.releases.default_kafka()));
+    let reader = Reader { place, values, fields, name, chart, versions, release };
 
     let all = |key: &str, usual, findings: &mut Findings| Pods {
         count: reader.count(Some(values), &[key], usual, "brokers", findings),
@@ -177,7 +174,7 @@ pub(crate) fn read(
     let root = Section::new(file, root_key(node, values).unwrap_or_default(), values, fields).merged_from(lines);
     for pods in group.brokers.chunk_by_mut(|one, other| is_controller(one) == is_controller(other)) {
         let timers = match chart {
-            Chart::Bitnami => reader.bitnami_timers(&root, installed.or(version.as_deref()), pods, findings),
+            Chart::Bitnami => reader.bitnami_timers(&root, pods, findings),
             Chart::Confluent => charts::confluent(&root, pods.len()),
             Chart::Incubator => charts::incubator(&root, pods.len()),
         };
@@ -186,13 +183,15 @@ pub(crate) fn read(
         }
         for pod in pods {
             pod.timers = Some(timers.clone());
+            pod.guesses = reader.versions.releases.guesses();
         }
     }
 
-    if let Some(major) = major.filter(|major| *major >= SECTIONS) {
-        let removed = OPTIONS.iter().map(|(name, _)| *name).chain(["replicaCount", "minBrokerId"]);
+    if chart == Chart::Bitnami {
+        reader.report_provisioning(findings);
+        let removed = ["replicaCount", "minBrokerId"].into_iter().filter(|_| reader.has_sections());
         for value in removed.filter_map(|name| values.get(name)) {
-            fields.skip(value, format!("version {major} of the chart ignores it"));
+            fields.skip(value, reader.ignored());
         }
     }
     if std::ptr::eq(values, node) {
@@ -226,22 +225,16 @@ fn root_key(document: &Node, values: &Node) -> Option<&'static str> {
 
 impl<'a> Reader<'a> {
     /// Reads the timers of the StatefulSet that runs `pods`.
-    fn bitnami_timers(
-        &self,
-        values: &Section<'_>,
-        version: Option<&str>,
-        pods: &[Source],
-        findings: &mut Findings,
-    ) -> Timers {
+    fn bitnami_timers(&self, values: &Section<'_>, pods: &[Source], findings: &mut Findings) -> Timers {
         let name = if is_controller(&pods[0]) { "controller" } else { "broker" };
         let section = if self.has_sections() { Some(name) } else { None };
-        Bitnami { place: self.place, values, version, release: self.release.as_ref(), section }
+        Bitnami { place: self.place, values, version: self.versions.stated, release: self.release.as_ref(), section }
             .read(pods.len(), findings)
     }
 
     /// Whether the nodes of Bitnami's chart run without ZooKeeper.
     fn is_kraft(&self) -> bool {
-        if self.major.is_some_and(|major| major >= KRAFT_ONLY) {
+        if self.versions.releases.agree_on(KRAFT_ONLY) == Some(true) {
             return true;
         }
         if let Some(enabled) = self.fields.flag(self.values, &["kraft", "enabled"]) {
@@ -252,8 +245,8 @@ impl<'a> Reader<'a> {
         if zookeeper == Some(true) || !self.external_servers().is_empty() {
             return false;
         }
-        if let Some(major) = self.major {
-            return major >= KRAFT_BY_DEFAULT;
+        if let Some(is_default) = self.versions.releases.agree_on(KRAFT_BY_DEFAULT) {
+            return is_default;
         }
 
         if let Some(release) = self.release.as_ref().filter(|named| named.release.with_zookeeper().is_none()) {
@@ -265,9 +258,29 @@ impl<'a> Reader<'a> {
 
     /// Whether Bitnami's chart describes its nodes in the sections `controller` and `broker`.
     fn has_sections(&self) -> bool {
-        let has = |name: &str| self.values.get(name).is_some();
-        let by_values = || has("controller") || !has("replicaCount") && (has("broker") || self.is_kraft());
-        self.major.map_or_else(by_values, |major| major >= SECTIONS)
+        self.chart == Chart::Bitnami && self.versions.releases.has(SECTIONS)
+    }
+
+    /// Returns the reason to report for a value that this version of Bitnami's chart does not read.
+    fn ignored(&self) -> String {
+        match self.versions.stated {
+            Some([major, minor, _]) if minor != u32::MAX => format!("version {major}.{minor} of the chart ignores it"),
+            Some([major, ..]) => format!("version {major} of the chart ignores it"),
+            None => format!("the chart ignores it in version {}", self.versions.releases.describe()),
+        }
+    }
+
+    /// Returns a value that only some versions of Bitnami's chart read, if this one does.
+    fn dated<'n>(&self, section: &'n Node, name: &str) -> Option<&'n Node> {
+        let node =
+            self.fields.enter(section, &[name]).filter(|node| is_filled(node) && is_enabled(node) != Some(false))?;
+        if self.chart == Chart::Bitnami && self.versions.reads(name) {
+            return self.fields.take(node, &[]);
+        }
+        if self.chart == Chart::Bitnami {
+            self.fields.skip(node, self.ignored());
+        }
+        None
     }
 
     fn external_servers(&self) -> Vec<&'a str> {
@@ -287,7 +300,8 @@ impl<'a> Reader<'a> {
     /// Returns the only StatefulSet of a chart that has no `controller` and `broker` sections. Its pods are not filled
     /// in yet.
     fn unsectioned(&self) -> Pods<'a> {
-        let first_id = self.fields.number(self.values, &["minBrokerId"]).unwrap_or(0);
+        let first_id =
+            ["minId", "minBrokerId"].iter().find_map(|key| self.fields.number(self.values, &[key])).unwrap_or(0);
         Pods {
             name: self.name.to_owned(),
             section: Some(self.values),
@@ -306,40 +320,6 @@ impl<'a> Reader<'a> {
         let first_id = self.fields.number(self.values, &["broker", "minId"]).unwrap_or(FIRST_BROKER);
         let name = format!("{}-broker", self.name);
         Pods { name, section, count: count.unwrap_or(0), first_id, is_broker: true, is_voter: false }
-    }
-
-    /// Returns the properties of a StatefulSet's nodes. Later entries override earlier ones.
-    fn options(&self, pods: &Pods<'_>) -> Vec<Property> {
-        let fields = self.fields;
-        let mut all = Vec::new();
-        let named = if self.major.is_some_and(|major| major >= SECTIONS) { &[] } else { OPTIONS };
-        for values in [Some(self.values), pods.section].into_iter().flatten() {
-            for (name, option) in named {
-                let Some((value, node)) = fields.text(values, &[name]).zip(values.get(name)) else { continue };
-                // Large numbers begin with `_`, so that Helm does not round them.
-                let value = value.trim_start_matches('_').to_owned();
-                all.push(Property { line: node.at.line, key: (*option).to_owned(), value });
-            }
-
-            for name in ["configurationOverrides", "overrideConfiguration", "extraConfigYaml"] {
-                all.extend(fields.options(values, &[name]));
-            }
-
-            for name in ["config", "extraConfig"] {
-                all.extend(fields.options(values, &[name]));
-                all.extend(fields.text(values, &[name]).and(values.get(name)).map(embedded).unwrap_or_default());
-            }
-
-            let option = |variable: &Node| {
-                let name = variable.text("name")?.strip_prefix("KAFKA_CFG_")?.to_lowercase().replace('_', ".");
-                let value = variable.text("value")?.to_owned();
-                fields.take(variable, &[]);
-                Some(Property { line: variable.at.line, key: name, value })
-            };
-            let variables = ["extraEnvVars", "extraEnv"].into_iter().flat_map(|name| fields.items(values, &[name]));
-            all.extend(variables.filter_map(option));
-        }
-        all
     }
 
     /// Reads where the pods of a section may run, and whether their volumes persist.
@@ -362,7 +342,7 @@ impl<'a> Reader<'a> {
                 fields.take(preset, &[]);
             }
             let is_apart = fields.parsed(section, &["podAntiAffinityPreset"], Some) != Some("");
-            if is_apart && let Some(label) = fields.text(section, &["topologyKey"]) {
+            if is_apart && let Some(label) = self.dated(section, "topologyKey").and_then(Node::scalar) {
                 constraints.spread_over(at("topologyKey"), label, None);
             }
         }
@@ -375,16 +355,17 @@ impl<'a> Reader<'a> {
         constraints
     }
 
-    /// Returns the sites of each set's pods, and whether brokers take their zone as `broker.rack`.
-    fn sites(&self, all: &[Pods<'_>], findings: &mut Findings) -> (Vec<Vec<Option<Site>>>, bool) {
-        let has_racks = self.fields.text(self.values, &["brokerRackAssignment"]).is_some()
-            || self.fields.flag(self.values, &["brokerRackAwareness", "enabled"]) == Some(true);
+    /// Returns the sites of each set's pods.
+    fn sites(&self, all: &[Pods<'_>], findings: &mut Findings) -> Vec<Placement> {
+        let has_racks = self.dated(self.values, "brokerRackAssignment").is_some()
+            || self.dated(self.values, "brokerRackAwareness").and_then(is_enabled) == Some(true);
 
         let mut sets = Vec::new();
         for pods in all {
             let mut constraints = pods.section.map(|section| self.constraints(section)).unwrap_or_default();
             if has_racks && pods.is_broker {
-                constraints.spread_over(self.place, ZONE_LABEL, None);
+                // The chart only asks the cloud for the pod's zone.
+                constraints.take_racks_from(self.place, ZONE_LABEL);
             }
             let Pods { count, is_broker, is_voter, .. } = *pods;
             sets.push(Set {
@@ -397,11 +378,20 @@ impl<'a> Reader<'a> {
                 region: None,
             });
         }
-        (scheduling::assign(&sets, findings), has_racks)
+        let placement = |(set, sites): (&Set<'_>, _)| Placement {
+            sites,
+            has_racks: has_racks && set.is_broker,
+            is_unspread: set.constraints.is_unspread(),
+        };
+        sets.iter().zip(scheduling::assign(&sets, findings)).map(placement).collect()
     }
 
-    fn members(&self, pods: &Pods<'_>, sites: &[Option<Site>], has_racks: bool, defaults: &[Property]) -> Vec<Member> {
-        let options = [defaults, &self.options(pods)].concat();
+    fn members(&self, pods: &Pods<'_>, placement: &Placement, findings: &mut Findings) -> Vec<Member> {
+        let Placement { sites, has_racks, is_unspread } = placement;
+        if sites.is_empty() {
+            return Vec::new();
+        }
+        let options = self.options(pods, findings);
         let is_ephemeral = pods.section.and_then(|section| is_enabled(section.get("persistence")?)) == Some(false);
 
         let mut members = Vec::with_capacity(sites.len());
@@ -409,7 +399,8 @@ impl<'a> Reader<'a> {
             let machine = format!("{}-{index}", pods.name);
             let mut source = managed::node(self.place, machine, site.clone(), self.release.clone(), options.clone());
             source.is_ephemeral = is_ephemeral;
-            if has_racks && pods.is_broker {
+            source.is_unspread = *is_unspread;
+            if *has_racks {
                 source.set_rack_to_site();
             }
             members.push(Member {
@@ -437,14 +428,22 @@ impl<'a> Reader<'a> {
             vec![controllers, self.brokers(findings)]
         } else {
             let count = self.count(Some(self.values), &["replicaCount"], 1, "nodes", findings);
+            if let Some(roles) = self.fields.take(self.values, &["kraft", "processRoles"])
+                && !["broker", "controller"].iter().all(|role| listed(Some(roles)).contains(role))
+            {
+                let place = Place { line: roles.at.line, ..self.place };
+                let remedy = "Read the running cluster with --bootstrap-server.";
+                let hidden = Hidden::Facts(&[Fact::Nodes, Fact::Quorum], remedy);
+                findings.unread(place, hidden, "these nodes have one role, and another release has the others");
+            }
             vec![Pods { count, is_voter: true, ..self.unsectioned() }]
         };
         if let Some(zookeeper) = self.values.get("zookeeper").filter(|section| is_enabled(section) != Some(false)) {
             self.fields.skip(zookeeper, "the chart starts no ZooKeeper in KRaft mode");
         }
 
-        let (sites, has_racks) = self.sites(&all, findings);
-        let members = all.iter().zip(&sites).flat_map(|(pods, sites)| self.members(pods, sites, has_racks, &[]));
+        let placements = self.sites(&all, findings);
+        let members = all.iter().zip(&placements).flat_map(|(pods, placement)| self.members(pods, placement, findings));
         let members: Vec<Member> = members.collect();
         self.check_brokers(&members, findings);
         managed::kraft(members, false)
@@ -457,7 +456,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns a ZooKeeper-mode cluster, with the servers that the chart starts or that the values refer to. `usual` is
-    /// the chart's default ensemble size, which is also its default replication factor for internal topics.
+    /// the chart's default ensemble size.
     fn with_zookeeper(
         &self,
         brokers: Pods<'a>,
@@ -478,11 +477,8 @@ impl<'a> Reader<'a> {
 
         let name = format!("{}-zookeeper", self.name.trim_end_matches("-kafka"));
         let all = [brokers, Pods { name, section, count, first_id: 1, is_broker: false, is_voter: true }];
-        let (sites, has_racks) = self.sites(&all, findings);
-
-        let key = "offsets.topic.replication.factor".to_owned();
-        let defaults = [Property { line: self.place.line, key, value: usual.to_string() }];
-        let members = self.members(&all[0], &sites[0], has_racks, &defaults);
+        let placements = self.sites(&all, findings);
+        let members = self.members(&all[0], &placements[0], findings);
         self.check_brokers(&members, findings);
         if !external.is_empty() {
             return Group { brokers: managed::brokers(members, &external.join(",")), ..Group::default() };
@@ -504,50 +500,10 @@ impl<'a> Reader<'a> {
             site: site.clone(),
         };
 
-        // `initLimit` and `syncLimit` depend on the chart. Only Bitnami's chart defaults to a single server.
-        let limits = if usual == 1 { [10, 5] } else { [5, 2] };
-        managed::with_zookeeper(members, sites[1].iter().enumerate().map(server).collect(), settings, limits)
+        // The defaults for `initLimit` and `syncLimit`.
+        let limits = if self.chart == Chart::Incubator { [5, 2] } else { [10, 5] };
+        managed::with_zookeeper(members, placements[1].sites.iter().enumerate().map(server).collect(), settings, limits)
     }
-}
-
-/// The values with which a chart sets a broker property.
-#[derive(Clone, Copy, Debug)]
-pub struct ChartKeys {
-    /// The key of the chart's values within those of a parent chart.
-    pub root: Option<&'static str>,
-    /// The property's own value, if this version of the chart has one.
-    pub named: Option<&'static str>,
-    /// The value that takes any property.
-    pub extra: &'static str,
-}
-
-/// Returns the values that set `property`, or `None` if the document is not for a Kafka chart.
-pub fn chart_keys(file: &str, document: &Node, property: &str, read_file: Beside<'_>) -> Option<ChartKeys> {
-    let (chart, values) = values(document)?;
-    let root = root_key(document, values);
-    if chart != Chart::Bitnami {
-        return Some(ChartKeys { root, named: None, extra: "configurationOverrides" });
-    }
-
-    let fields = &Fields::of_values();
-    let major = chart::version(file, read_file, &mut Findings::default()).map(|(major, _)| major);
-    let release = image(values, fields).kafka();
-    let has_zookeeper = release.as_ref().is_some_and(|named| named.release.with_zookeeper().is_some());
-    let reader = Reader { place: Place { file, line: 1 }, values, fields, name: "", major, release };
-
-    let sections = [Some(values), values.get("controller"), values.get("broker")];
-    let has = |key: &str| sections.iter().flatten().any(|section| section.get(key).is_some());
-    let has_removed_value = ["extraConfig", "extraConfigYaml", "zookeeper", "kraft"].into_iter().any(has);
-    let looks_older = !has("overrideConfiguration") && (has_zookeeper || has_removed_value);
-    let extra = if !reader.has_sections() {
-        "extraEnvVars"
-    } else if major.map_or(looks_older, |major| major < KRAFT_ONLY) {
-        "extraConfig"
-    } else {
-        "overrideConfiguration"
-    };
-    let named = OPTIONS.iter().find(|(_, option)| *option == property && !reader.has_sections());
-    Some(ChartKeys { root, named: named.map(|(name, _)| *name), extra })
 }
 
 /// Returns the entries of a list or of a comma-separated text.

@@ -10,18 +10,25 @@ const KINDS: [&str; 2] = ["HelmRelease", "Application"];
 /// Fields that supply further values.
 const OTHER_SOURCES: [&str; 4] = ["valuesFrom", "valueFiles", "parameters", "postRenderers"];
 
-/// Returns the section that holds the values, if the document installs a Kafka chart.
-fn section(document: &Node) -> Option<&Node> {
+/// Returns the name and the version of the chart that a document installs.
+pub(crate) fn chart(document: &Node) -> Option<(&str, Option<&str>)> {
     let spec = document.get("spec")?;
-    let (chart, section) = match document.text("kind")? {
-        "HelmRelease" => {
-            let named = spec.get("chart").and_then(|chart| chart.get("spec")?.text("chart"));
-            (named.or_else(|| spec.get("chartRef")?.text("name"))?, spec)
-        }
-        "Application" => (spec.get("source")?.text("chart")?, spec.get("source")?.get("helm")?),
+    let (name, version) = match document.text("kind")? {
+        "HelmRelease" => match spec.get("chart").and_then(|chart| chart.get("spec")) {
+            Some(chart) => (chart.text("chart")?, chart.text("version")),
+            None => (spec.get("chartRef")?.text("name")?, None),
+        },
+        "Application" => (spec.get("source")?.text("chart")?, spec.get("source")?.text("targetRevision")),
         _ => return None,
     };
-    matches!(chart.rsplit('/').next(), Some("kafka" | "cp-kafka" | "cp-helm-charts")).then_some(section)
+    Some((name.rsplit('/').next()?, version))
+}
+
+/// Returns the section that holds the values, if the document installs a Kafka chart.
+fn section(document: &Node) -> Option<&Node> {
+    chart(document).filter(|(name, _)| matches!(*name, "kafka" | "cp-kafka" | "cp-helm-charts"))?;
+    let spec = document.get("spec")?;
+    if document.text("kind") == Some("Application") { spec.get("source")?.get("helm") } else { Some(spec) }
 }
 
 /// Whether a document installs a Kafka chart.
@@ -35,9 +42,8 @@ pub(crate) fn version(text: &str) -> Option<String> {
         return None;
     }
     let documents = node::documents(text).ok()?;
-    let spec = documents.iter().find(|document| is_its(document))?.get("spec")?;
-    let of_flux = spec.get("chart").and_then(|chart| chart.get("spec")?.text("version"));
-    of_flux.or_else(|| spec.get("source")?.text("targetRevision")).map(str::to_owned)
+    let (_, version) = chart(documents.iter().find(|document| is_its(document))?)?;
+    version.map(str::to_owned)
 }
 
 /// Returns the text with only the lines of the values, so that each keeps its number.

@@ -1,9 +1,12 @@
 //! Strimzi's `Kafka` resource with its node pools, and IBM Event Streams, which embeds the same specification.
 //!
-//! [`node_pools`] reads the pools, and [`options`] drops the properties that the operator forbids.
+//! [`node_pools`] reads the pools, [`racks`] the rack awareness, and [`options`] drops the properties that the operator
+//! forbids. [`operator`] determines the releases that these rules depend on.
 
 pub(crate) mod node_pools;
+pub(crate) mod operator;
 mod options;
+mod racks;
 
 use std::collections::BTreeSet;
 
@@ -14,7 +17,10 @@ use faultline_scenario::yaml::node::Node;
 use faultline_types::kafka::release::KafkaRelease;
 
 use self::node_pools::{Pool, is_pool};
+use self::racks::{Awareness, Rack};
 use super::fields::Fields;
+use super::releases::Range;
+use super::releases::table::{NO_ANNOTATIONS, NO_ZOOKEEPER};
 use super::resources;
 use super::scheduling::{self, Constraints, Set};
 use crate::assemble::managed::{self, Member, Server};
@@ -24,7 +30,7 @@ use crate::input::describe::Document;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
 use crate::supervisor::kubelet::Section;
-use crate::{Findings, Place, supervisor};
+use crate::{Beside, Findings, Place, supervisor};
 
 /// Whether a YAML document is a `Kafka` or an `EventStreams` resource.
 pub(crate) fn is_kafka(document: &Node) -> bool {
@@ -48,7 +54,12 @@ pub(crate) fn without_pools<'a, 'd>(documents: &'a [Document<'d>]) -> Option<&'a
 }
 
 /// Returns the clusters of all `Kafka` resources in `documents`.
-pub(crate) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut Findings) -> Vec<Group> {
+pub(crate) fn read(
+    documents: &[Document<'_>],
+    fields: &Fields,
+    read_file: Beside<'_>,
+    findings: &mut Findings,
+) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
     for document in documents.iter().filter(|document| is_kafka(&document.node)) {
         let name = resources::name(&document.node).unwrap_or_default();
@@ -60,15 +71,17 @@ pub(crate) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
             findings.error(place, message);
             continue;
         }
-        groups.push(Group { called, ..resource(document, documents, fields, findings).unwrap_or_default() });
+        let stated = operator::stated(document, documents, read_file);
+        groups.push(Group { called, ..resource(document, documents, stated, fields, findings).unwrap_or_default() });
     }
     groups
 }
 
-/// Returns the cluster of one resource, unless an error is reported.
+/// Returns the cluster of one resource, unless an error is reported. `stated` is the operator's version.
 fn resource(
     document: &Document<'_>,
     documents: &[Document<'_>],
+    stated: Option<Range>,
     fields: &Fields,
     findings: &mut Findings,
 ) -> Option<Group> {
@@ -89,6 +102,14 @@ fn resource(
     pools.sort_by_key(|pool| pool.name);
 
     let zookeeper = zookeeper(document, spec, &pools, fields, findings);
+    let lacks_node_pools = annotation(resource, "node-pools", fields) != Some("enabled");
+    // Every release with ZooKeeper mode needs that annotation, and otherwise runs `spec.kafka.replicas` brokers.
+    if zookeeper.is_some() && lacks_node_pools && kafka.get("replicas").is_some() && spec.get("nodePools").is_none() {
+        for pool in pools.drain(..) {
+            fields
+                .skip(pool.spec, "Strimzi ignores node pools without the annotation `strimzi.io/node-pools: enabled`");
+        }
+    }
     if pools.is_empty() {
         if zookeeper.is_none() {
             findings.error(place, explain_missing_pools(name, documents));
@@ -101,14 +122,28 @@ fn resource(
         pools.push(Pool::new(file, "kafka", kafka, fields));
     }
 
-    let rack = fields.text(kafka, &["rack", "topologyKey"]).zip(kafka.get("rack"));
+    let of_image = || fields.parsed(kafka, &["image"], |image| Image::new(image.to_owned()).kafka());
+    let release = fields.parsed(kafka, &["version"], Named::parse).or(of_image());
+    let mut releases = operator::releases(document, kafka, stated, release.as_ref(), findings);
+    if zookeeper.is_some() {
+        releases.narrow(Range::before(NO_ZOOKEEPER));
+    } else if lacks_node_pools && operator::api(resource).is_some() {
+        releases.narrow(Range::since(NO_ANNOTATIONS));
+    }
+    let has_default_version =
+        stated.is_some_and(Range::is_bounded) && kafka.get("version").or(kafka.get("image")).is_none();
+    let release = if has_default_version { releases.default_kafka() } else { release };
+
+    let awareness = Awareness::read(file, kafka, &mut releases, fields);
     let mut sets = Vec::new();
-    let mut has_racks = false;
+    let mut racks = Vec::new();
+    let mut inherits = Vec::new();
     for pool in &pools {
-        let mut constraints = pool.constraints(name, file, kafka, fields);
-        if let Some((label, rack)) = rack {
-            has_racks = constraints.spread_over(Place { file, line: rack.at.line }, label, None);
-        }
+        let inherits_pod = pool.inherits_pod(kafka, &releases, findings);
+        let (owner_file, owner) = if inherits_pod { (*file, kafka) } else { (pool.place.file, pool.spec) };
+        let mut constraints = constraints(name, owner_file, owner, fields);
+        racks.push(awareness.as_ref().and_then(|it| it.apply(pool, &mut constraints, &releases, fields, findings)));
+        inherits.push(inherits_pod);
         let Pool { name, place, is_broker, is_controller, .. } = *pool;
         // During a migration the controllers have nodes of their own.
         let pods = if zookeeper.is_some() && !is_broker { 0 } else { pods(place.file, pool.spec, fields, findings)? };
@@ -121,29 +156,25 @@ fn resource(
         return None;
     }
     if let Some(zookeeper) = zookeeper {
-        let pod = fields.enter(zookeeper, &["template", "pod"]);
-        let constraints = pod.map(|pod| Constraints::read_for(Some(name), file, pod, fields)).unwrap_or_default();
+        let constraints = constraints(name, file, zookeeper, fields);
         let place = Place { file, line: zookeeper.at.line };
         let pods = pods(file, zookeeper, fields, findings)?;
         sets.push(Set { name: "zookeeper", place, pods, is_broker: false, is_voter: true, constraints, region: None });
     }
 
     let mut sites = scheduling::assign(&sets, findings).into_iter();
-    let of_image = || fields.parsed(kafka, &["image"], |image| Image::new(image.to_owned()).kafka());
-    let release = fields.parsed(kafka, &["version"], Named::parse).or(of_image());
     // The operator writes `spec.kafka.config` into the configuration of brokers and controllers alike.
-    let options = options::kafka(file, fields.options(kafka, &["config"]), release.as_ref(), findings);
+    let options = options::kafka(file, fields.options(kafka, &["config"]), &releases, findings);
 
     // In KRaft mode it selects features, which the import does not apply.
     let metadata_version = if zookeeper.is_some() { fields.text(kafka, &["metadataVersion"]) } else { None };
-    let lacks_node_pools = annotation(resource, "node-pools", fields) != Some("enabled");
 
     let mut members = Vec::new();
     let mut taken = BTreeSet::new();
-    for (pool, sites) in pools.iter().zip(&mut sites) {
+    for ((index, pool), sites) in pools.iter().enumerate().zip(&mut sites) {
         let log_dirs = pool.log_dirs(fields, findings);
         let timers =
-            Timers { set: Some(pool.name.to_owned()), ..timers(document, spec, pool, release.as_ref(), fields) };
+            Timers { set: Some(pool.name.to_owned()), ..timers(document, spec, pool, inherits[index], fields) };
         for (id, site) in pool.take_ids(sites.len(), &mut taken).into_iter().zip(sites) {
             let machine = format!("{name}-{}-{id}", pool.name);
             let mut source = managed::node(place, machine, site, release.clone(), options.clone());
@@ -155,8 +186,12 @@ fn resource(
             for (option, paths) in &log_dirs {
                 source.set(option, paths);
             }
-            if has_racks && pool.is_broker {
-                source.set_rack_to_site();
+            source.guesses = releases.guesses();
+            source.is_unspread = sets[index].constraints.is_unspread();
+            match racks[index].as_ref().filter(|_| pool.is_broker) {
+                Some(Rack::Site) => source.set_rack_to_site(),
+                Some(Rack::Literal(rack)) => source.set("broker.rack", rack),
+                None => {}
             }
             members.push(Member { id, is_broker: pool.is_broker, is_controller: pool.is_controller, source });
         }
@@ -172,12 +207,18 @@ fn resource(
     Some(managed::with_zookeeper(members, servers, Source { zookeeper: release, ..settings }, [5, 2]))
 }
 
+/// Reads the constraints in the pod template of a pool, of `spec.kafka` or of `spec.zookeeper`.
+fn constraints(cluster: &str, file: &str, owner: &Node, fields: &Fields) -> Constraints {
+    let pod = fields.enter(owner, &["template", "pod"]);
+    pod.map(|pod| Constraints::read_for(Some(cluster), file, pod, fields)).unwrap_or_default()
+}
+
 /// Reads the probes and the grace period of a pool's pods.
 fn timers(
     Document { file, node }: &Document<'_>,
     spec: &Node,
     pool: &Pool<'_>,
-    release: Option<&Named>,
+    inherits_pod: bool,
     fields: &Fields,
 ) -> Timers {
     let root = spec_path(node).join(".");
@@ -188,7 +229,12 @@ fn timers(
         None => "spec".to_owned(),
     };
     let kafka = Section::new(file, &root, spec, fields).child("kafka");
-    supervisor::strimzi::read(&kafka, &Section::new(pool.place.file, &path, pool.spec, fields), pool.is_broker, release)
+    supervisor::strimzi::read(
+        &kafka,
+        &Section::new(pool.place.file, &path, pool.spec, fields),
+        pool.is_broker,
+        inherits_pod,
+    )
 }
 
 /// Returns one of the operator's annotations.

@@ -1,4 +1,4 @@
-//! Strimzi's node pools: their roles, node ids, log directories and scheduling constraints.
+//! Strimzi's node pools: their roles, node ids, log directories and pod templates.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,9 @@ use faultline_scenario::yaml::node::Node;
 
 use crate::input::describe::Document;
 use crate::kubernetes::fields::{EPHEMERAL, Fields};
+use crate::kubernetes::releases::Releases;
+use crate::kubernetes::releases::table::MERGES_TEMPLATES;
 use crate::kubernetes::resources;
-use crate::kubernetes::scheduling::Constraints;
 use crate::{Findings, MAX_REPLICAS, Place};
 
 /// Annotation with the ids that a pool gives to new nodes, such as `[10-19, 30]`.
@@ -79,12 +80,28 @@ impl<'a> Pool<'a> {
         self.requested_ids.iter().copied().chain(0..).filter(|id| taken.insert(*id)).take(count).collect()
     }
 
-    /// Reads the constraints of the pool's pod template, or else of the one that it inherits from `spec.kafka`.
-    pub(crate) fn constraints(&self, cluster: &str, file: &str, kafka: &Node, fields: &Fields) -> Constraints {
-        let read = |file, spec| {
-            Some(Constraints::read_for(Some(cluster), file, fields.enter(spec, &["template", "pod"])?, fields))
-        };
-        read(self.place.file, self.spec).or_else(|| read(file, kafka)).unwrap_or_default()
+    /// Returns whether the pods get `template.pod` of `spec.kafka`, and not the pool's own (`KafkaPool`).
+    pub(super) fn inherits_pod(&self, kafka: &Node, releases: &Releases, findings: &mut Findings) -> bool {
+        let Some(template) = self.spec.get("template") else { return true };
+        if template.get("pod").is_some() {
+            return false;
+        }
+        if kafka.get("template").and_then(|template| template.get("pod")).is_none() {
+            return releases.has(MERGES_TEMPLATES);
+        }
+
+        let place = Place { line: template.at.line, ..self.place };
+        let inherits = releases.assume(MERGES_TEMPLATES, place, findings);
+        if !inherits {
+            let text = format!(
+                "`spec.kafka.template.pod` has no effect on the pool `{}`: in Strimzi {}, any `template` of a pool \
+                 replaces the cluster's",
+                self.name,
+                releases.describe()
+            );
+            findings.warn(place, text);
+        }
+        inherits
     }
 
     /// Returns whether any of the pool's volumes ends with its pod.

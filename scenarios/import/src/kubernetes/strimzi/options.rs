@@ -1,7 +1,8 @@
 //! The entries of `config` that the Strimzi operator drops, with only a warning in its own log.
 
+use crate::kubernetes::releases::Releases;
+use crate::kubernetes::releases::table::{ALLOWS_SESSIONS, RESERVES_CONTROLLER, RESERVES_CORDONS};
 use crate::properties::Property;
-use crate::properties::release::{Named, is_since};
 use crate::{Findings, Place};
 
 /// `KafkaClusterSpec.FORBIDDEN_PREFIXES`, without those for security and metrics, which do not affect a run.
@@ -29,36 +30,34 @@ const EXCEPTIONS: &[&str] = &[
     "controller.quorum.election.timeout.ms",
     "controller.quorum.fetch.timeout.ms",
 ];
-/// Further exceptions since Strimzi 0.48, which runs Kafka 4.0 and 4.1. Older operators run Kafka 4.0 too.
+/// Further exceptions since [`ALLOWS_SESSIONS`].
 const LATER_EXCEPTIONS: &[&str] =
     &["broker.session.timeout.ms", "broker.heartbeat.interval.ms", "controller.socket.timeout.ms"];
 /// `ZookeeperClusterSpec.FORBIDDEN_PREFIXES`, without those for security.
 const ZOOKEEPER: &[&str] =
     &["server.", "dataDir", "dataLogDir", "clientPort", "secureClientPort", "standaloneEnabled", "reconfigEnabled"];
 
-/// Returns the entries of `spec.kafka.config` that reach the nodes, and reports the others. A resource does not name
-/// its operator's version, so the Kafka version is used instead.
+/// Returns the entries of `spec.kafka.config` that reach the nodes, and reports the others.
 pub(super) fn kafka(
     file: &str,
     mut options: Vec<Property>,
-    release: Option<&Named>,
+    releases: &Releases,
     findings: &mut Findings,
 ) -> Vec<Property> {
-    let is_before = |first: &str| release.map(|named| !is_since(named.release, first));
     options.retain(|Property { key, line, .. }| {
         let place = Place { file, line: *line };
-        // Strimzi reserved this prefix when it added KRaft mode.
-        let is_not_yet_reserved = key.starts_with("controller.") && is_before("3.0.0") == Some(true);
-        if !has_prefix(key, KAFKA) || EXCEPTIONS.contains(&key.as_str()) || is_not_yet_reserved {
-            return true;
-        }
         let is_allowed_later = LATER_EXCEPTIONS.contains(&key.as_str());
-        if is_allowed_later && is_before("4.0.0") != Some(true) {
-            if is_before("4.1.0") != Some(false) {
-                findings.assume(place, format!("Strimzi 0.48 or later; an older operator ignores `{key}`"));
-            }
+        let is_allowed = match key.as_str() {
+            key if EXCEPTIONS.contains(&key) => true,
+            "cordoned.log.dirs" => !releases.assume(RESERVES_CORDONS, place, findings),
+            key if key.starts_with("controller.") && !releases.assume(RESERVES_CONTROLLER, place, findings) => true,
+            _ if is_allowed_later => releases.assume(ALLOWS_SESSIONS, place, findings),
+            key => !has_prefix(key, KAFKA),
+        };
+        if is_allowed {
             return true;
         }
+
         let advice = match key.as_str() {
             _ if is_allowed_later => " before version 0.48, which needs Kafka 4",
             "broker.rack" => "; set `spec.kafka.rack.topologyKey`",

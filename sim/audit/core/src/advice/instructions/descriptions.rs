@@ -100,7 +100,7 @@ impl Writer<'_> {
         let added = match chart.extra {
             _ if is_set_for_all => Some(()),
             _ if chart.named.is_some() => draft.set_yaml(&object, &path, value),
-            "extraConfig" => draft.add_text(&object, &path, &format!("{key}={value}")),
+            "extraConfig" | "config" => draft.add_text(&object, &path, &format!("{key}={value}")),
             "extraEnvVars" => {
                 let name = variable("KAFKA_CFG_", key);
                 draft.add_item(&object, &path, &format!("{{name: {name}, value: \"{value}\"}}"))
