@@ -136,8 +136,9 @@ fn the_version_is_asked_for_if_it_decides_which_min_isr_applies() {
         write_roles(dir.path(), of_brokers, of_controller);
         let report = audit(dir.path(), &flags, 1);
         assert!(report.starts_with("CANNOT JUDGE  conf/"), "{report}");
-        assert_contains(&report, &["the Kafka version decides `min.insync.replicas`", "--kafka-version VERSION"]);
-        assert!(["no effect", "not imported", "replicas@"].iter().all(|words| !report.contains(words)), "{report}");
+        assert_contains(&report, &["the Kafka version decides `min.insync.replicas`", "--kafka-version '<VERSION>'"]);
+        let (answer, _) = report.split_once("What next").unwrap();
+        assert!(["no effect", "not imported", "replicas@"].iter().all(|words| !answer.contains(words)), "{report}");
 
         let settled = if of_brokers.is_empty() { "" } else { " --set min.insync.replicas=1" };
         let answers = ["--kafka-version 3.9.1".to_owned(), format!("--kafka-version 4.1.1{settled}")];

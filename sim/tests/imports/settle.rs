@@ -119,6 +119,37 @@ fn a_harmful_line_is_settled_with_its_own_value() {
 }
 
 #[test]
+fn a_line_that_would_improve_the_brokers_is_not_assumed_to_apply() {
+    let dir = test_dir();
+    write_cluster(dir.path(), "default.replication.factor=3\nmin.insync.replicas=3");
+    write(
+        dir.path(),
+        "conf/tune.sh",
+        "kafka-configs.sh --entity-type brokers --alter --add-config min.insync.replicas=2\n",
+    );
+    let command = printed(dir.path(), &audit("--cluster conf"));
+    assert_contains(&command, &["min.insync.replicas@conf/tune.sh:1=<N>"]);
+    assert_settles(dir.path(), &command, "GOAL MET");
+}
+
+#[test]
+fn the_command_that_asks_for_the_version_settles_every_version() {
+    let dir = test_dir();
+    let voters = "controller.listener.names=CONTROLLER\ncontroller.quorum.voters=7@c7:9093,8@c8:9093,9@c9:9093";
+    for (broker, controller) in [(1, 7), (2, 8), (3, 9)] {
+        let text = format!("process.roles=broker\nnode.id={broker}\n{voters}\n{SOUND}\n");
+        write(dir.path(), &format!("conf/k{broker}.properties"), text.replace("factor=3", "factor=2"));
+        let text = format!("process.roles=controller\nnode.id={controller}\n{voters}\ndefault.replication.factor=2\n");
+        write(dir.path(), &format!("conf/c{controller}.properties"), text);
+    }
+
+    let command = printed(dir.path(), &audit("--cluster conf"));
+    for version in ["3.9.1", "4.1.0"] {
+        assert_settles(dir.path(), &command.replace("<VERSION>", version), "GOAL MISSED");
+    }
+}
+
+#[test]
 fn the_command_adds_a_listing_and_the_number_of_sites() {
     let dir = test_dir();
     write_cluster(dir.path(), &format!("{SOUND}\nbroker.rack=${{ZONE}}"));

@@ -106,12 +106,6 @@ impl Report {
         self.is_withheld() && self.clusters.iter().all(|cluster| cluster.analysis.misses().next().is_none())
     }
 
-    /// Returns whether `--kafka-version` would settle one of the unread parts that matter.
-    pub fn needs_version(&self) -> bool {
-        let clusters = self.clusters.iter().flat_map(|cluster| [Some(cluster), cluster.of_hosts()]).flatten();
-        clusters.flat_map(|cluster| &cluster.unread).any(|unread| unread.remedy.contains("--kafka-version"))
-    }
-
     /// Describes the first cluster or mirror that cannot carry its throughput.
     pub(super) fn overload(&self) -> Option<String> {
         self.replication.iter().find_map(Replication::miss)

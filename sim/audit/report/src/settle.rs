@@ -24,6 +24,8 @@ const SITES: &str = "--sites";
 const BROKERS: &str = "--brokers";
 const EXCLUDE: &str = "--exclude";
 const NUMBER: &str = "<N>";
+/// The phrase in the problem of a line that creates a topic, as opposed to one that configures brokers.
+const OF_TOPIC: &str = " for a topic";
 /// Phrases of the remedies that a further file with a listing of topics fulfils. Others ask to replace a listing.
 const ADD_LISTING: [&str; 2] = ["`kafka-topics --describe`, or --exclude", "also pass the output of `kafka-topics"];
 
@@ -75,6 +77,9 @@ impl Way {
             Self::Version
         } else if is_bounded && offers("--replication-factor") {
             Self::Factor
+        } else if is_bounded && part.worst.is_empty() && !part.problem.contains(OF_TOPIC) {
+            // Another line may override it, and a verdict must not improve on a guess.
+            Self::Unknown
         } else if is_bounded {
             Self::Stated
         } else if has_files && offers(SITES) {
@@ -106,11 +111,6 @@ impl Settlement {
     /// Returns the unread parts.
     pub fn parts(&self) -> &[Unread] {
         &self.parts
-    }
-
-    /// Returns whether the Kafka version is the only question.
-    pub fn is_only_version(&self) -> bool {
-        self.settings.is_empty() && self.parts.iter().all(|part| Way::of(part, true) == Way::Version)
     }
 
     pub(super) fn add(&mut self, parts: impl IntoIterator<Item = Unread>) {
@@ -159,8 +159,10 @@ impl Settlement {
         let of = |wanted: Way| ways.iter().filter(move |(way, _)| *way == wanted).map(|(_, part)| *part);
         let has = |way: Way| of(way).next().is_some();
 
+        // From Kafka 4.1 on, a harmful value may still apply, depending on the age of the cluster.
+        let stated = || of(Way::Stated).chain(of(Way::Version).filter(|part| !part.worst.is_empty()));
         let mut settings = self.settings.clone();
-        settings.extend(stated_fills(of(Way::Stated).chain(of(Way::Version))));
+        settings.extend(stated_fills(stated()));
         settings.extend(of(Way::Unknown).flat_map(unknown_fills));
         if has(Way::Factor) {
             settings.insert(REPLICATION_FACTOR.to_owned(), NUMBER.to_owned());
@@ -193,14 +195,14 @@ impl Settlement {
         if has(Way::Listing) {
             notes.push("LISTING is a file with the output of kafka-topics --describe".to_owned());
         }
-        for (way, claim) in [
-            (Way::Stated, "assumed to apply"),
-            (Way::Exclude, "assumed not to apply"),
-            (Way::Assume, "accepted unchecked"),
-            (Way::Open, "still unread, since no option settles it"),
+        for (parts, claim) in [
+            (Vec::from_iter(stated()), "assumed to apply"),
+            (of(Way::Exclude).collect(), "assumed not to apply"),
+            (of(Way::Assume).collect(), "accepted unchecked"),
+            (of(Way::Open).collect(), "still unread, since no option settles it"),
         ] {
-            if has(way) {
-                notes.push(format!("{claim}: {}", names(of(way))));
+            if !parts.is_empty() {
+                notes.push(format!("{claim}: {}", names(&parts)));
             }
         }
         Some(Options { flags, notes })
@@ -211,13 +213,7 @@ impl Settlement {
 fn stated_fills<'a>(parts: impl Iterator<Item = &'a Unread>) -> BTreeMap<String, String> {
     let mut places: BTreeMap<&str, Vec<&Properties>> = BTreeMap::new();
     for part in parts {
-        // A version either makes a better value apply or rules it out.
-        let may_improve = !part.remedy.contains(VERSION) || !part.worst.is_empty();
-        let own = places.entry(&part.place).or_default();
-        own.push(&part.worst);
-        if may_improve {
-            own.push(&part.best);
-        }
+        places.entry(&part.place).or_default().extend([&part.worst, &part.best]);
     }
 
     let mut fills = BTreeMap::new();
@@ -239,8 +235,9 @@ fn unknown_fills(part: &Unread) -> impl Iterator<Item = (String, String)> {
 }
 
 /// Names parts by their places, or by their problems if they have none.
-fn names<'a>(parts: impl Iterator<Item = &'a Unread>) -> String {
-    let mut names = Vec::from_iter(parts.map(|part| if part.place.is_empty() { &part.problem } else { &part.place }));
+fn names(parts: &[&Unread]) -> String {
+    let mut names =
+        Vec::from_iter(parts.iter().map(|part| if part.place.is_empty() { &part.problem } else { &part.place }));
     names.dedup();
     first_few(&names)
 }

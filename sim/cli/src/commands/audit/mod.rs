@@ -259,16 +259,7 @@ fn settle_all(settlement: &Settlement, args: &AuditArgs, invocation: &Invocation
 fn follow_up(chosen: &[String], report: &Report, args: &AuditArgs, invocation: &Invocation) -> Vec<Command> {
     let same = same_audit(chosen, invocation);
     let with = |words: &[&str]| Vec::from_iter(same.iter().cloned().chain(words.iter().map(|word| (*word).to_owned())));
-    let mut commands = Vec::new();
-    let settlement = report.settlement();
-    if !settlement.is_only_version() {
-        commands.extend(settle_all(&settlement, args, invocation));
-    } else if report.needs_version() {
-        let goal = invocation.typed.values("survive").join(",");
-        let goal: &[&str] = if goal.is_empty() { &[] } else { &["--survive", &goal] };
-        let text = command(with(&[goal, &["--kafka-version", "VERSION"]].concat()));
-        commands.push(Command { what: "with your version", text });
-    }
+    let mut commands = Vec::from_iter(settle_all(&report.settlement(), args, invocation));
     if report.is_withheld() {
         return commands;
     }
