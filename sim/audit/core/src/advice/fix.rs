@@ -8,6 +8,7 @@ use faultline_report::plan::Plan;
 use faultline_report::result::effects::violations;
 use faultline_report::text::command::quoted;
 use faultline_scenario::Scenario;
+use faultline_scenario::start::coordinators;
 use faultline_types::defect::Defect;
 use faultline_types::id::ClusterId;
 use serde_json::{Value, json};
@@ -109,10 +110,21 @@ impl Fix {
     /// Returns the `--set` arguments, if they make the whole change.
     fn arguments(&self) -> Option<Vec<String>> {
         let Change { settings, layout, throttle, sequence, action } = &self.change;
-        if !layout.is_empty() || sequence.is_some() || action.is_some() || throttle.is_some() {
+        let has_steps = sequence.is_some() || action.is_some() || throttle.is_some();
+        if !layout.is_empty() || has_steps || self.reassigns_internal_topic() {
             return None;
         }
         Some(settings.iter().map(Setting::argument).collect())
+    }
+
+    /// Returns whether the rerun adds to the listed replicas of a coordinator's topic, which `--set` would place afresh.
+    fn reassigns_internal_topic(&self) -> bool {
+        self.scenario.cluster_ids().any(|id| {
+            let [before, after] = [&self.scenario, &self.changed.scenario].map(|scenario| scenario.seen_from(id));
+            coordinators::TOPICS
+                .into_iter()
+                .any(|topic| coordinators::assignment(&before, topic) != coordinators::assignment(&after, topic))
+        })
     }
 
     pub(super) fn text(&self) -> String {
@@ -122,7 +134,7 @@ impl Fix {
             flags.push(format!("--fault {}", quoted([&action.phrase])));
         }
 
-        if layout.is_empty() && sequence.is_none() && throttle.is_none() {
+        if layout.is_empty() && sequence.is_none() && throttle.is_none() && !self.reassigns_internal_topic() {
             self.paragraph(&format!("Rerun with `{}`", flags.join(" ")), &self.gains)
         } else {
             self.paragraph("Rerun", &self.gains)
