@@ -189,7 +189,10 @@ impl Report {
         if repeats_marks {
             let missed = many(self.clusters.iter().flat_map(Cluster::missed).count() as u64, "failure");
             totals.push(format!("goal missed in {missed}{}", self.marks()));
-            totals.extend(self.lines(|cluster| Vec::from_iter(cluster.host_result())));
+            // The opening has the weaknesses of the analysis already.
+            let is_news =
+                |cluster: &Cluster| cluster.of_hosts().is_some_and(|it| it.analysis.misses().next().is_none());
+            totals.extend(self.lines(|cluster| Vec::from_iter(cluster.host_result().filter(|_| is_news(cluster)))));
         }
 
         let lags = self.failovers.iter().filter_map(|failover| Some(failover.lag()?.0 + "."));
