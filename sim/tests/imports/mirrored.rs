@@ -206,8 +206,8 @@ fn a_goal_that_rests_on_an_assumed_cluster_is_not_judged() {
     let dir = test_dir();
     let root = dir.path();
     mirror(root, Mirror::Properties, ["elsewhere:9092", &cluster(root, "west", Format::Properties, 1)]);
-    for arguments in [format!("{ONE_KILL} --cluster mm2.properties"), "--cluster west mm2.properties".to_owned()] {
-        let report = audit(root, &arguments);
+    for arguments in ["--survive host-lost --cluster mm2.properties", "--cluster west mm2.properties"] {
+        let report = audit(root, arguments);
         assert!(report.starts_with("CANNOT JUDGE") && report.contains("the goal depends on one"), "{report}");
     }
 

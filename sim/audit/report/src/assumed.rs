@@ -34,6 +34,8 @@ pub(super) fn set_aside(clusters: &mut Vec<Cluster>, all: &Scenario, title: &str
         clusters[first].unread.push(Unread::new(title, problem, remedy).hiding([Fact::Nodes, Fact::Sites]));
     }
     if are_all_assumed {
+        // A weakness of made-up servers must not decide the verdict.
+        clusters.iter_mut().for_each(|cluster| cluster.analysis.findings.clear());
         return Vec::new();
     }
 
