@@ -116,6 +116,8 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
     let with_check =
         of_check.as_ref().map(|(_, source, scenario)| WithCheck { origin: &origin, scenario, source: *source, gates });
     let origin: &dyn Origin = with_check.as_ref().map_or(&origin, |origin| origin);
+    let assumed = chosen.censuses.iter().filter(|census| census.is_assumed);
+    let assumed = &Vec::from_iter(assumed.flat_map(|census| census.guesses.clone()));
     let ended = match output.format {
         Format::Text => print::print_text(
             (origin, &plan),
@@ -123,6 +125,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
             Context {
                 check: checked.as_mut().map(|checked| Pending { checked, is_printed, rerun: &rerun }),
                 notes: &String::from_utf8_lossy(&notes),
+                assumed,
             },
             &args.flags,
             gates,
@@ -133,7 +136,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
             if let Some(checked) = &mut checked {
                 checked.print_fixes((origin, gates), Some(&rerun), output, &mut out)?;
             }
-            print::print_json((origin, &plan), &args.flags, gates, out, invocation)?
+            print::print_json((origin, &plan), assumed, &args.flags, gates, out, invocation)?
         }
     };
     let Some(Ended { exit, finished, result }) = ended else { return Ok(Exit::Internal) };
