@@ -75,12 +75,13 @@ impl ImportedCluster {
 }
 
 impl Note {
-    pub(crate) fn assumption(&self) -> Assumption {
+    pub(crate) fn assumption(&self) -> Option<Assumption> {
         let label = match self.kind {
+            NoteKind::Apart { .. } | NoteKind::Final(_) => return None,
             NoteKind::NotImported => NOT_IMPORTED,
             NoteKind::Unread(_) if !self.text.starts_with(LIMIT_PREFIX) => UNREAD,
             _ => "",
         };
-        Assumption { file: self.file.clone(), line: self.line, text: format!("{label}{}", self.text) }
+        Some(Assumption { file: self.file.clone(), line: self.line, text: format!("{label}{}", self.text) })
     }
 }

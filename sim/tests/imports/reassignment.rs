@@ -102,8 +102,7 @@ fn a_plan_that_is_invalid_or_does_not_fit_is_refused_with_its_line() {
         (valid.replace("[1]", "[1"), "plan.json:2: not valid JSON"),
         (format!("Current partition replica assignment\n{valid}"), "plan.json:1: no proposed assignment"),
         (format!("{valid}Proposed partition reassignment configuration\n{valid}"), "plan.json:1: expected the line"),
-        // The limit applies before the parser reaches the unterminated string.
-        (plan(&vec![("a", 0, "1,2,3"); 25_000]).replace("]}\n", "\""), "more than 200000 values"),
+        (plan(&vec![("a", 0, "1,2,3"); 25_000]), "plan.json:3: a-0 is listed twice"),
     ] {
         let error = with_plan(&text, &[]).err().unwrap();
         assert!(error.contains(expected), "{error}");

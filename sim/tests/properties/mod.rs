@@ -20,5 +20,6 @@ mod overlaps;
 mod rolls;
 #[cfg(unix)]
 mod start_scripts;
+mod terraform_plans;
 mod true_cause;
 mod unread_timers;

@@ -26,7 +26,7 @@ pub(crate) fn is_variables(file: &str) -> bool {
 
 /// Whether a file of a deployment is an INI inventory.
 pub(crate) fn is_ini(file: &str, text: &str) -> bool {
-    !is_yaml(file) && !is_variables(file) || inventory::is_ini_content(text)
+    !is_yaml(file) && !crate::input::detect::is_json(file) && !is_variables(file) || inventory::is_ini_content(text)
 }
 
 /// Whether a document belongs to Ansible: an inventory, a playbook or a variables file. Any map that is not recognised

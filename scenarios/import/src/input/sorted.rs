@@ -144,6 +144,7 @@ impl Sorted {
     pub fn editable(&self) -> Vec<(String, String)> {
         let is_file = |(name, text): &&(String, String)| {
             !is_rendered_json(text)
+                && !super::detect::is_json(name)
                 && !connectors::is_its(text)
                 && !name.starts_with("helm ")
                 && !name.contains("kustomize ")
@@ -166,17 +167,21 @@ impl Sorted {
         if !is_configuration && storage.is_file(path) {
             // A pattern such as `*` also matches pictures and logs.
             let head = storage.head(path);
-            if !head
-                .as_ref()
-                .is_ok_and(|head| head.len() < HEAD / 4 || crate::kind(&name, head).is_some() || head.starts_with('{'))
-            {
+            if !head.as_ref().is_ok_and(|head| {
+                head.len() < HEAD / 4 || crate::kind(&name, head).is_some() || head.trim_start().starts_with('{')
+            }) {
                 self.others.push((name, String::new()));
                 self.refusal = self.refusal.take().or(head.err());
                 return Ok(());
             }
         }
 
-        let text = if is_unicode { storage.read(path)? } else { storage.read_properties(path)? };
+        let mut text = if is_unicode { storage.read(path)? } else { storage.read_properties(path)? };
+        if super::detect::is_json(&name)
+            && let std::borrow::Cow::Owned(plain) = faultline_experiments::document::without_copy_artefacts(&text)
+        {
+            text = plain;
+        }
         if name.ends_with(".env") && !name.ends_with("java.env") {
             self.variables.get_or_insert_default().extend([&text, "\n"]);
             return Ok(());

@@ -50,7 +50,15 @@ pub fn is_reassignment(text: &str) -> bool {
     };
     // Scenarios and resources may be JSON too, but have other keys at the top.
     let mut keys = object.split('"').skip(1).step_by(2);
-    keys.find(|key| !matches!(*key, "version" | "1")) == Some("partitions")
+    if keys.find(|key| !matches!(*key, "version" | "1")) == Some("partitions") {
+        return true;
+    }
+
+    // Kafka ignores further keys, which other tools add. Only a likely plan is worth parsing.
+    let is_move = |item: &Node| item.get("topic").is_some() && item.get("replicas").is_some();
+    let has_moves = |root: &Node| root.get("partitions").is_some_and(|all| all.items().first().is_some_and(is_move));
+    ["\"partitions\"", "\"partition\"", "\"replicas\""].iter().all(|key| text.contains(key))
+        && node::documents(&text).is_ok_and(|documents| documents.iter().any(has_moves))
 }
 
 /// Replaces the scenario's schedule with the steps that execute a plan, and returns remarks. The scenario gets the

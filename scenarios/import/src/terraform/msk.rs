@@ -421,13 +421,15 @@ impl Cluster<'_> {
         }
 
         let count = count.unwrap_or_else(|| {
-            let text = format!("`{COUNT}` is not a literal value; using {zones}, one per zone (change with --brokers)");
-            findings.assume(at(given), text);
             findings.evidence.has_assumed_brokers = self.answers.brokers.is_none();
             if given.scalar() == Some(UNKNOWN) && self.answers.brokers.is_none() {
                 let hidden = Hidden::Facts(&[Fact::Nodes], "Give the number of brokers with --brokers N.");
                 findings.unread(at(given), hidden, format!("`{COUNT}` is known only after the plan is applied"));
+                // The stand-in must be able to hold topics with three replicas.
+                return 3_usize.next_multiple_of(zones);
             }
+            let text = format!("`{COUNT}` is not a literal value; using {zones}, one per zone (change with --brokers)");
+            findings.assume(at(given), text);
             zones
         });
         if count % zones != 0 {

@@ -217,8 +217,9 @@ impl Topics {
         ));
         let mut remarks = Vec::from_iter(summary.into_iter().flatten().chain(findings.remarks_with_omissions()));
 
-        let may_be_own =
-            |topic: &&Declared| topic.candidates(&self.msk_clusters).zip(index).is_some_and(|(all, it)| all.contains(&it));
+        let may_be_own = |topic: &&Declared| {
+            topic.candidates(&self.msk_clusters).zip(index).is_some_and(|(all, it)| all.contains(&it))
+        };
         let possible = self.declared.iter().filter(may_be_own).map(Declared::as_possible);
         let mut reported = BTreeSet::new();
         for topic in possible.chain(msk.into_iter().flat_map(|msk| msk.topics.iter().cloned())) {
@@ -235,7 +236,8 @@ impl Topics {
 
     /// Returns the remarks about the files, and about the topics that no cluster has taken.
     pub(super) fn finish(mut self) -> Vec<Remark> {
-        let of_msk = Vec::from_iter(self.declared.extract_if(.., |topic| topic.candidates(&self.msk_clusters).is_some()));
+        let of_msk =
+            Vec::from_iter(self.declared.extract_if(.., |topic| topic.candidates(&self.msk_clusters).is_some()));
         if let Some((place, names)) = named(&of_msk) {
             self.findings.not_imported(place, format_args!("topics of other or unknown clusters: {names}"));
         }

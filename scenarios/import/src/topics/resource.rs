@@ -12,6 +12,7 @@ use crate::kubernetes::strimzi::node_pools;
 use crate::kubernetes::{resources, strimzi};
 use crate::properties::Property;
 use crate::properties::source::has_placeholder;
+use crate::terraform::owner::Claim;
 use crate::terraform::show;
 use crate::{Findings, Place};
 
@@ -25,6 +26,8 @@ const FIELDS: [&str; 4] = ["topicName", "partitions", "replicas", "config"];
 pub(super) struct Owner {
     /// The label `strimzi.io/cluster`.
     pub(super) cluster: Option<String>,
+    /// The cluster that a topic of Terraform names.
+    pub(super) claim: Option<Claim>,
     namespace: String,
 }
 
@@ -69,12 +72,11 @@ pub(crate) fn is_resource(document: &Node) -> bool {
 /// Returns the objects in a text that mentions topic resources. The importer of clusters reports invalid YAML.
 fn documents((file, text): File<'_>, findings: &mut Findings) -> Vec<Node> {
     if show::is_its(text) {
-        return show::topics(text);
+        return show::topics(file, text).into_iter().map(|(topic, _)| topic).collect();
     }
     let text = without_copy_artefacts(text);
     let filled = placeholders::with_placeholders(file, &text, findings);
-    let parse = if text.contains("KafkaTopic") { node::documents_of_topics } else { node::documents };
-    let documents = parse(filled.as_deref().unwrap_or(&text)).unwrap_or_default();
+    let documents = node::documents(filled.as_deref().unwrap_or(&text)).unwrap_or_default();
     documents.into_iter().flat_map(objects).filter(|node| node.scalar() != Some("")).collect()
 }
 
@@ -92,13 +94,19 @@ pub(crate) fn has_resource(text: &str) -> bool {
 
 /// Adds the topics and clusters of a file. If `is_only_reader`, no other importer reports on the file.
 pub(super) fn read((file, text): File<'_>, is_only_reader: bool, topics: &mut Topics) {
-    if !["Kafka", "EventStreams"].iter().any(|kind| text.contains(kind)) && !show::is_its(text) {
+    if show::is_its(text) {
+        for (node, claim) in show::topics(file, text) {
+            topics.declared.extend(topic(file, &node, Some(claim), &mut topics.findings));
+        }
+        return;
+    }
+    if !["Kafka", "EventStreams"].iter().any(|kind| text.contains(kind)) {
         return;
     }
     let mut unreported = Findings::default();
     for node in documents((file, text), if is_only_reader { &mut topics.findings } else { &mut unreported }) {
         if is_resource(&node) {
-            topics.declared.extend(topic(file, &node, &mut topics.findings));
+            topics.declared.extend(topic(file, &node, None, &mut topics.findings));
         } else if strimzi::is_kafka(&node) {
             topics.clusters.push(Cluster::of(&node));
         } else if is_only_reader {
@@ -109,7 +117,7 @@ pub(super) fn read((file, text): File<'_>, is_only_reader: bool, topics: &mut To
     }
 }
 
-fn topic(file: &str, resource: &Node, findings: &mut Findings) -> Option<Declared> {
+fn topic(file: &str, resource: &Node, claim: Option<Claim>, findings: &mut Findings) -> Option<Declared> {
     let place = Place { file, line: resource.at.line };
     let spec = resource.get("spec");
     let own_name = spec.and_then(|spec| spec.text("topicName")).filter(|name| !name.is_empty());
@@ -151,7 +159,7 @@ fn topic(file: &str, resource: &Node, findings: &mut Findings) -> Option<Declare
         shows_observers: false,
         offline: std::collections::BTreeSet::new(),
         properties: properties.collect(),
-        owner: Some(Owner { cluster, namespace: resources::namespace(resource).to_owned() }),
+        owner: Some(Owner { cluster, claim, namespace: resources::namespace(resource).to_owned() }),
     })
 }
 

@@ -97,7 +97,7 @@ fn check(files: &[PathBuf], out: &mut impl Write) -> Result<Exit, Failure> {
             Err(other) => return Err(other),
         }
     }
-    if wrong.is_empty() { Ok(Exit::Clean) } else { Err(input::list(&wrong)) }
+    if wrong.is_empty() { Ok(Exit::Clean) } else { Err(Failure::Input(wrong.join("\n"))) }
 }
 
 /// Returns the first sentence, on one line.

@@ -6,6 +6,7 @@ use faultline_scenario::census::Fact;
 use faultline_scenario::yaml::node::Node;
 
 use super::resources::{Output, Resource, is_unknown, known, list};
+use super::topics::claim;
 use super::{CLUSTER, CONFIGURATION, UNKNOWN};
 use crate::remarks::findings::Hidden;
 use crate::terraform::owner::Identity;
@@ -61,7 +62,8 @@ pub(in crate::terraform) fn code(file: &str, json: &str, findings: &mut Findings
     }
 
     blocks.sort_by_key(|(line, _)| *line);
-    let has_topics = output.topics().next().is_some();
+    let identities = Vec::from_iter(clusters.values().cloned());
+    let has_topics = output.topics().any(|topic| !claim(file, topic, &output).candidates(&identities).is_empty());
     let mut code = Code { text: String::new(), lines: vec![0], clusters, has_topics };
     for (line, block) in blocks {
         code.lines.resize(line.max(code.lines.len()), code.text.len());

@@ -22,7 +22,11 @@ pub(super) const UNKNOWN: &str = "${known.after_apply}";
 
 /// Returns whether a text is, or starts, such output.
 pub(crate) fn is_its(text: &str) -> bool {
-    text.trim_start().starts_with('{') && text.contains("\"format_version\"") && text.contains("\"root_module\"")
+    // A plan's variables and outputs come before its first module, and may fill the start that a search looks at.
+    let has = |key: &str| text.contains(key);
+    text.trim_start().starts_with('{')
+        && has("\"format_version\"")
+        && (has("\"root_module\"") || has("\"terraform_version\"") && has("\"variables\""))
 }
 
 /// Returns whether a text is such output with a cluster. An invalid one counts, so that its import reports the error.

@@ -3,6 +3,8 @@
 //! The ARN of a resource that a plan creates is unknown, so only a reference shows who uses it. The plan has no local
 //! values and no `dynamic` blocks, so some references lead nowhere.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use faultline_scenario::yaml::node::Node;
 
 use super::resources::{Output, Resource, list};
@@ -73,12 +75,25 @@ impl Output {
         Some((expression, self.follow(module, Some(expression), None)))
     }
 
+    /// Finds the block of each resource in the configuration.
+    pub(super) fn find_blocks(&mut self) {
+        let mut positions = BTreeMap::new();
+        for module in BTreeSet::from_iter(self.resources.iter().map(|resource| resource.module.as_str())) {
+            let blocks = self.module(module).map_or(&[][..], |it| list(it, "resources")).iter().enumerate();
+            for (position, block) in blocks.filter(|(_, block)| block.text("mode") != Some("data")) {
+                positions.insert((module, block.text("type"), block.text("name")), position);
+            }
+        }
+
+        let position = |it: &Resource| positions.get(&(&*it.module, Some(&*it.kind), Some(&*it.name))).copied();
+        let found = Vec::from_iter(self.resources.iter().map(position));
+        for (resource, position) in self.resources.iter_mut().zip(found) {
+            resource.block = position;
+        }
+    }
+
     fn block(&self, resource: &Resource) -> Option<&Node> {
-        list(self.module(&resource.module)?, "resources").iter().find(|block| {
-            block.text("mode") != Some("data")
-                && block.text("type") == Some(&resource.kind)
-                && block.text("name") == Some(&resource.name)
-        })
+        list(self.module(&resource.module)?, "resources").get(resource.block?)
     }
 
     /// Returns the configuration of the module with this address.

@@ -24,6 +24,8 @@ pub(super) struct Resource {
     pub(super) values: Node,
     /// Its attributes before the plan is applied.
     pub(super) before: Option<Node>,
+    /// Its position among the resources in the configuration of its module.
+    pub(super) block: Option<usize>,
 }
 
 /// A state or a plan.
@@ -63,7 +65,9 @@ impl Output {
             resources.extend(list(module, "resources").iter().filter_map(|it| Resource::read(it, address, &changes)));
         }
         resources.sort_by_key(|resource| (resource.values.at.line, resource.values.at.column));
-        Ok(Self { resources, configuration, is_plan: planned.is_some(), incomplete_at })
+        let mut output = Self { resources, configuration, is_plan: planned.is_some(), incomplete_at };
+        output.find_blocks();
+        Ok(output)
     }
 
     /// Returns the resources of one type.
@@ -98,6 +102,7 @@ impl Resource {
             module: module.to_owned(),
             values,
             before: change.and_then(|change| change.get("before")).cloned(),
+            block: None,
         })
     }
 }

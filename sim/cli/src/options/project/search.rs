@@ -26,8 +26,6 @@ fn kind(path: &Path) -> Kind {
     let documents = input::read(path).ok().and_then(|text| node::documents(&text).ok());
     let Some([root]) = documents.as_deref() else { return Kind::Project };
     let has = |key: &str| root.get(key).is_some();
-    // A scenario's `cluster` is a map.
-    let is_paths = |node: &Node| matches!(node.value, Value::List(_)) || node.scalar().is_some_and(|it| !it.is_empty());
 
     if root.get("cluster").is_some_and(is_paths) || ["goal", "accept", "deny"].into_iter().any(has) {
         Kind::Project
@@ -43,7 +41,27 @@ fn kind(path: &Path) -> Kind {
 /// Returns whether a word of the command line names a project file.
 pub(super) fn is_project(word: &OsStr) -> bool {
     let path = Path::new(word);
-    PROJECT_FILES.iter().any(|name| path.ends_with(name)) && kind(path) == Kind::Project
+    if PROJECT_FILES.iter().any(|name| path.ends_with(name)) {
+        return kind(path) == Kind::Project;
+    }
+
+    // Under another name it must be unmistakable. A pipe can be read only once, so it is never tested.
+    let has_extension = path.extension().is_some_and(|it| it == "yaml" || it == "yml" || it == "json");
+    if !has_extension || !path.metadata().is_ok_and(|file| file.is_file() && file.len() <= MAX_PROJECT_BYTES) {
+        return false;
+    }
+    let documents = input::read(path).ok().and_then(|text| node::documents(&text).ok());
+    let Some([root]) = documents.as_deref() else { return false };
+    let has = |key: &str| root.get(key).is_some();
+    // A campaign's summary has a `type`, and a `cluster` too.
+    root.get("cluster").is_some_and(is_paths)
+        && !["base", "topology", "type"].into_iter().any(has)
+        && (root.entries().len() == 1 || ["goal", "accept", "deny", "set", "exclude"].into_iter().any(has))
+}
+
+/// Returns whether a `cluster` names files. A scenario's is a map.
+fn is_paths(node: &Node) -> bool {
+    matches!(node.value, Value::List(_)) || node.scalar().is_some_and(|it| !it.is_empty())
 }
 
 /// Returns the project file in the working directory, whether or not it is valid.
