@@ -58,7 +58,8 @@ fn a_property_under_an_unread_key_gets_a_warning_at_its_line() {
 #[test]
 fn options_that_strimzi_forbids_are_not_applied() {
     let with = |version: &str, option: &str| {
-        let kafka = strimzi("Kafka", "name: k", &format!("kafka: {{version: {version}, config: {{{option}: 4321}}}}"));
+        let cluster = "name: k, annotations: {strimzi.io/node-pools: enabled}";
+        let kafka = strimzi("Kafka", cluster, &format!("kafka: {{version: {version}, config: {{{option}: 4321}}}}"));
         let metadata = "name: p, labels: {strimzi.io/cluster: k}";
         import(&[(
             "k.yaml",

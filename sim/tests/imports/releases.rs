@@ -151,12 +151,15 @@ fn a_deciding_value_that_may_not_apply_is_unread() {
     for (more, is_unread) in [
         (variable("NUM_PARTITIONS"), false),
         (variable("MIN_INSYNC_REPLICAS"), true),
+        ("extraEnvVars: [{name: KAFKA_CFG_UNCLEAN_LEADER_ELECTION_ENABLE, valueFrom: {}}]\n".to_owned(), true),
+        ("extraEnvVars:\n  - value: 'true'\n    name: KAFKA_CFG_UNCLEAN_LEADER_ELECTION_ENABLE\n".to_owned(), true),
         ("overrideConfiguration: {min.insync.replicas: 1}\n".to_owned(), true),
         ("provisioning: {enabled: true, topics: [{name: orders}]}\n".to_owned(), true),
         ("provisioning: {enabled: false, topics: [{name: orders}]}\n".to_owned(), false),
     ] {
         let import = import(&[("values.yaml", &format!("{sound}{more}"))]);
-        assert_eq!(import.yaml.contains("  unread:\n"), is_unread, "{more}\n{}", import.yaml);
+        let (_, census) = import.yaml.split_once("\ncensus:").unwrap();
+        assert_eq!(census.contains("\n  unread:"), is_unread, "{more}\n{}", import.yaml);
     }
 }
 

@@ -272,8 +272,7 @@ impl<'a> Reader<'a> {
 
     /// Returns a value that only some versions of Bitnami's chart read, if this one does.
     fn dated<'n>(&self, section: &'n Node, name: &str) -> Option<&'n Node> {
-        let node =
-            self.fields.enter(section, &[name]).filter(|node| is_filled(node) && is_enabled(node) != Some(false))?;
+        let node = section.get(name).filter(|node| is_filled(node) && is_enabled(node) != Some(false))?;
         if self.chart == Chart::Bitnami && self.versions.reads(name) {
             return self.fields.take(node, &[]);
         }

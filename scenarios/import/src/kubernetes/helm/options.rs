@@ -8,6 +8,7 @@ use crate::census::statements::Setting;
 use crate::kubernetes::fields::{Fields, broker_options, embedded, is_enabled};
 use crate::kubernetes::releases::table::{KRAFT_ONLY, SECTIONS};
 use crate::properties::Property;
+use crate::properties::source::has_placeholder;
 use crate::remarks::findings::Hidden;
 use crate::{Beside, Findings, Place};
 
@@ -96,8 +97,14 @@ impl Reader<'_> {
             // The chart mounts a complete file. Whether the image applies variables to it depends on the image's build
             // (bitnami/charts#18374, bitnami/containers#65494).
             for (node, property) in variables {
-                if deciding(&property.key).is_some() {
+                if let Some(setting) = deciding(&property.key) {
                     self.fields.skip(node, "only some images apply it with this version of the chart");
+                    // The census finds a variable's value only after its name.
+                    if node.entries().first().is_some_and(|(key, _)| key.name != "name") {
+                        let problem = format!("only some images apply the variable for `{}`", property.key);
+                        findings.unread(Place { line: property.line, ..self.place }, Hidden::One(setting), problem);
+                        continue;
+                    }
                     doubtful.push(property);
                 } else {
                     self.fields.take(node, &[]);
@@ -139,8 +146,12 @@ impl Reader<'_> {
     /// Returns the `KAFKA_CFG_` variables in `extraEnvVars`, each with its entry.
     fn variables<'n>(&self, level: &'n Node) -> Vec<(&'n Node, Property)> {
         let variable = |node: &'n Node| {
-            let key = node.text("name")?.strip_prefix("KAFKA_CFG_")?.to_lowercase().replace('_', ".");
-            Some((node, Property { line: node.at.line, key, value: node.text("value")?.to_owned() }))
+            let name = node.text("name")?;
+            let key = name.strip_prefix("KAFKA_CFG_")?.to_lowercase().replace('_', ".");
+            // Kubernetes supplies a value from `valueFrom`.
+            let supplied = || node.get("valueFrom").map(|_| format!("${{{name}}}"));
+            let value = node.text("value").map(str::to_owned).or_else(supplied)?;
+            Some((node, Property { line: node.at.line, key, value }))
         };
         self.fields.items(level, &["extraEnvVars"]).iter().filter_map(variable).collect()
     }
@@ -195,18 +206,20 @@ impl Reader<'_> {
         }
     }
 
-    /// Reports the deciding settings for which a line that may apply contradicts one that was applied. The census finds
-    /// the other doubtful lines itself, but takes these for overridden.
+    /// Reports the lines that may give a deciding setting a placeholder, or another value than a second line does. The
+    /// census finds the other doubtful lines itself, but takes these for applied or overridden.
     fn report_conflicts(&self, applied: &[Property], doubtful: &[Property], findings: &mut Findings) {
         for Property { line, key, value } in doubtful {
-            let other = applied.iter().rfind(|other| other.key == *key && other.line != self.place.line);
-            if let Some(setting) = deciding(key)
-                && other.is_some_and(|other| other.value.trim() != value.trim())
-            {
-                let problem =
-                    format!("`{key}` has two values, and the chart's version or its image decides which applies");
-                findings.unread(Place { line: *line, ..self.place }, Hidden::One(setting), problem);
-            }
+            let Some(setting) = deciding(key) else { continue };
+            let mut others = applied.iter().rfind(|other| other.key == *key).into_iter().chain(doubtful);
+            let problem = if has_placeholder(value) {
+                format!("`{key}` is a placeholder")
+            } else if others.any(|other| other.key == *key && other.value.trim() != value.trim()) {
+                format!("`{key}` has two values, and the chart's version or its image decides which applies")
+            } else {
+                continue;
+            };
+            findings.unread(Place { line: *line, ..self.place }, Hidden::One(setting), problem);
         }
     }
 
