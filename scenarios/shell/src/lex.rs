@@ -27,7 +27,7 @@ pub enum Kind {
 }
 
 /// A part of a word.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Part {
     /// Literal text, and whether it is quoted.
     Text(String, bool),
@@ -51,10 +51,48 @@ pub enum Part {
 /// The line and the message of a lexical error.
 pub type LexError = (usize, String);
 
-/// The word that follows `>` if the redirection appends.
-pub const APPENDS: &str = ">>";
-/// The word that precedes the file of an input redirection.
-pub const READS: &str = "<";
+/// The operator of a redirection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Redirection {
+    /// `> file`.
+    Write,
+    /// `>> file`.
+    Append,
+    /// `< file`.
+    Read,
+    /// `<> file`.
+    Update,
+    /// `>&2` or `<&3`.
+    Duplicate,
+    /// `<<END`, whose text is expanded.
+    Document,
+    /// `<<'END'`, whose text is literal.
+    Literal,
+    /// `<<< word`.
+    Word,
+}
+
+impl Redirection {
+    const SIGNS: [(&str, Self); 9] = [
+        (">", Self::Write),
+        (">>", Self::Append),
+        ("<", Self::Read),
+        ("<>", Self::Update),
+        (">&", Self::Duplicate),
+        ("<&", Self::Duplicate),
+        ("<<", Self::Document),
+        ("<<'", Self::Literal),
+        ("<<<", Self::Word),
+    ];
+
+    /// Returns the file descriptor and the operator, if a word from [`tokens_with_files`] starts a redirection. The
+    /// next word is its operand.
+    pub fn of(word: &[Part]) -> Option<(u32, Self)> {
+        let mut chars = super::command::literal(word)?.chars();
+        let descriptor = chars.next()?.to_digit(10)?;
+        Self::SIGNS.iter().find(|(sign, _)| *sign == chars.as_str()).map(|(_, operator)| (descriptor, *operator))
+    }
+}
 
 /// Tokenises a script that starts at `line`. An output redirection becomes `>` and the file name; an input file is
 /// dropped.
@@ -62,7 +100,7 @@ pub fn tokens(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
     read(text, line, false)
 }
 
-/// Like [`tokens`], but also emits [`APPENDS`] and [`READS`], for callers that track the contents of files.
+/// Like [`tokens`], but keeps each [`Redirection`] whole, for callers that track the contents of files.
 pub fn tokens_with_files(text: &str, line: usize) -> Result<Vec<Token>, LexError> {
     read(text, line, true)
 }
@@ -85,14 +123,22 @@ pub(super) fn operand(text: &str) -> Vec<Part> {
     Lexer::new(text).parts(false).unwrap_or_else(|_| vec![Part::Text(text.to_owned(), true)])
 }
 
+/// A here-document whose text starts on the next line.
+struct Heredoc {
+    delimiter: String,
+    /// Index of the token that receives the text.
+    token: usize,
+    /// Whether the operator is `<<-`.
+    strips_tabs: bool,
+}
+
 #[derive(Default)]
 struct Lexer {
     chars: Vec<char>,
     at: usize,
     line: usize,
     tokens: Vec<Token>,
-    /// Pending here-documents: the delimiter of each, and the index of the token that receives its text.
-    heredocs: Vec<(String, usize)>,
+    heredocs: Vec<Heredoc>,
     keeps_redirections: bool,
     /// Whether the position is inside `[[ ... ]]`, where operators are words.
     in_test: bool,
@@ -157,6 +203,8 @@ impl Lexer {
                     }
                 }
                 '<' if placeholder::length(&self.chars[self.at..]).is_some() => self.word()?,
+                '<' | '>' if self.keeps_redirections && self.peek(1) == Some('(') => self.process_substitution()?,
+                '<' | '>' if self.keeps_redirections => self.whole_redirection()?,
                 '<' | '>' => self.redirection()?,
                 '(' if self.peek(1) == Some('(') => self.arithmetic()?,
                 ';' | '&' | '|' | '(' | ')' => self.operator(),
@@ -198,16 +246,70 @@ impl Lexer {
         self.tokens.push(Token { line, kind: Kind::Operator(kind) });
     }
 
+    /// Takes back the file descriptor of a redirection, which has already been read as a word.
+    fn descriptor(&mut self) -> Option<char> {
+        let digit = self.chars.get(self.at.checked_sub(1)?).copied().filter(char::is_ascii_digit)?;
+        self.last_literal().filter(|word| word.len() == 1)?;
+        self.tokens.pop();
+        Some(digit)
+    }
+
+    /// Reads a redirection as two words: its descriptor and operator, and its operand.
+    fn whole_redirection(&mut self) -> Result<(), LexError> {
+        let line = self.line;
+        let descriptor = self.descriptor().unwrap_or(if self.peek(0) == Some('<') { '0' } else { '1' });
+        let is_next = |sign: &&str| sign.chars().enumerate().all(|(ahead, c)| self.peek(ahead) == Some(c));
+        let written = ["<<<", "<<-", "<<", "<>", "<&", "<", ">>", ">&", ">|"].into_iter().find(is_next).unwrap_or(">");
+        self.at += written.len();
+        while self.peek(0).is_some_and(|c| c == ' ' || c == '\t')
+            || (self.peek(0), self.peek(1)) == (Some('\\'), Some('\n'))
+        {
+            if self.next() == Some('\\') {
+                self.next();
+            }
+        }
+
+        if self.peek(0).is_some_and(|c| "<>".contains(c)) && self.peek(1) == Some('(') {
+            self.process_substitution()?;
+        } else {
+            self.word()?;
+        }
+        let operand = self.tokens.pop().expect("a word has just been read");
+
+        let mut sign = written.trim_end_matches(['-', '|']);
+        if sign == "<<" {
+            let is_quoted = |part: &Part| matches!(part, Part::Text(_, true));
+            if matches!(&operand.kind, Kind::Word(parts) if parts.iter().any(is_quoted)) {
+                sign = "<<'";
+            }
+            let delimiter = plain(&operand).unwrap_or_default();
+            self.heredocs.push(Heredoc { delimiter, token: self.tokens.len() + 1, strips_tabs: written == "<<-" });
+        }
+        let sign = Kind::Word(vec![Part::Text(format!("{descriptor}{sign}"), false)]);
+        self.tokens.extend([Token { line, kind: sign }, operand]);
+        Ok(())
+    }
+
+    /// Reads `<(command)` or `>(command)` as a command substitution that runs the command and prints a file name.
+    fn process_substitution(&mut self) -> Result<(), LexError> {
+        let line = self.line;
+        let file = format!("/tmp/process.{}", self.at);
+        let is_input = self.next() == Some('<');
+        self.next();
+        let command = self.until_closed(line)?;
+        let command = if is_input {
+            format!("{{ {command}\n}} > {file}; echo {file}")
+        } else {
+            // Nothing writes this file, so the command's input is unknown.
+            format!("{{ {command}\n}} < {file} > /dev/null; echo /dev/null")
+        };
+        self.tokens.push(Token { line, kind: Kind::Word(vec![Part::Command(command, true)]) });
+        Ok(())
+    }
+
     /// Reads a redirection such as `> file`, `2>&1` or `<<EOF`.
     fn redirection(&mut self) -> Result<(), LexError> {
-        // The file descriptor has already been read as a word.
-        let before = self.at.checked_sub(1).and_then(|at| self.chars.get(at));
-        if before.is_some_and(char::is_ascii_digit)
-            && let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.last()
-            && matches!(&parts[..], [Part::Text(text, false)] if text.len() == 1)
-        {
-            self.tokens.pop();
-        }
+        self.descriptor();
         let line = self.line;
         let first = self.next();
         let mut signs = 1;
@@ -235,13 +337,9 @@ impl Lexer {
         let target = self.tokens.split_off(count);
         let sign = |text: &str| Token { line, kind: Kind::Word(vec![Part::Text(text.to_owned(), false)]) };
         match (first, signs) {
-            (Some('<'), 1) if self.keeps_redirections && !target.is_empty() => {
-                self.tokens.push(sign(READS));
-                self.tokens.extend(target);
-            }
             (Some('<'), 2) => {
-                let end = target.first().and_then(plain).unwrap_or_default();
-                self.heredocs.push((end, self.tokens.len() + 1));
+                let delimiter = target.first().and_then(plain).unwrap_or_default();
+                self.heredocs.push(Heredoc { delimiter, token: self.tokens.len() + 1, strips_tabs: false });
                 let text =
                     |text: &str| Token { line: line + 1, kind: Kind::Word(vec![Part::Text(text.to_owned(), true)]) };
                 self.tokens.extend([text("<<"), text("")]);
@@ -253,7 +351,6 @@ impl Lexer {
             }
             (Some('>'), _) => {
                 self.tokens.push(sign(">"));
-                self.tokens.extend((self.keeps_redirections && signs == 2).then(|| sign(APPENDS)));
                 self.tokens.extend(target);
             }
             _ => {}
@@ -275,17 +372,18 @@ impl Lexer {
 
     /// Reads the here-documents that the previous line opened.
     fn take_heredocs(&mut self) {
-        for (end, token) in std::mem::take(&mut self.heredocs) {
+        for Heredoc { delimiter, token, strips_tabs } in std::mem::take(&mut self.heredocs) {
             let mut all = String::new();
             while self.peek(0).is_some() {
                 let mut line = String::new();
                 while let Some(c) = self.next().filter(|c| *c != '\n') {
                     line.push(c);
                 }
-                if line.trim() == end {
+                // Scripts that are copied from documents are often indented as a whole, delimiters included.
+                if line.trim() == delimiter {
                     break;
                 }
-                all.push_str(&line);
+                all.push_str(if strips_tabs { line.trim_start_matches('\t') } else { &line });
                 all.push('\n');
             }
             if let Some(Token { kind: Kind::Word(parts), .. }) = self.tokens.get_mut(token) {
@@ -486,6 +584,11 @@ impl Lexer {
                 return Err((line, "the parenthesis that opens here is never closed".to_owned()));
             };
             match (quote, c) {
+                (None | Some('"'), '\\') => {
+                    inner.push(c);
+                    inner.extend(self.next());
+                    continue;
+                }
                 (Some(open), c) if open == c => quote = None,
                 (None, '\'' | '"') => quote = Some(c),
                 (None, '(') => depth += 1,
@@ -532,10 +635,10 @@ fn words_are_split_as_in_a_shell() {
 #[test]
 fn input_and_append_redirections_are_kept_on_request() {
     let words = |tokens: Vec<Token>| tokens.iter().filter_map(plain).collect::<Vec<_>>();
-    let script = "envsubst <in >>out; echo '>>' >new";
-    assert_eq!(words(tokens(script, 1).unwrap()), ["envsubst", ">", "out", "echo", ">>", ">", "new"]);
+    let script = "envsubst <in >>out 2>&1; echo '>>' >new; cat <<-'E'\n\t$a\nE";
+    assert_eq!(words(tokens(script, 1).unwrap())[..9], ["envsubst", ">", "out", ">", "1", "echo", ">>", ">", "new"]);
     assert_eq!(
         words(tokens_with_files(script, 1).unwrap()),
-        ["envsubst", READS, "in", ">", APPENDS, "out", "echo", ">>", ">", "new"]
+        ["envsubst", "0<", "in", "1>>", "out", "2>&", "1", "echo", ">>", "1>", "new", "cat", "0<<'", "$a\n"]
     );
 }

@@ -1,13 +1,13 @@
 //! Parses tokens into a syntax tree. A construct that is not closed ends with the script.
 
 use super::command::literal;
-use super::lex::{Kind, Part, Token, plain};
+use super::lex::{Kind, Part, Redirection, Token, plain};
 
 /// Maximum nesting depth of compound commands.
 const MAX_DEPTH: usize = 60;
 
 /// A pipeline or a compound command.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Node {
     /// Commands joined by `|`.
     Pipeline(Vec<Simple>),
@@ -104,17 +104,30 @@ pub fn ungrouped(body: &[Node]) -> &[Node] {
 }
 
 /// A simple command.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Simple {
     /// Line number in the script.
     pub line: usize,
     /// The words of the command, before expansion.
     pub words: Vec<Vec<Part>>,
+    /// The compound command that takes the place of a program. `words` then has only `!` and redirections. Only
+    /// [`parse_with_files`] sets it.
+    pub compound: Option<Box<Node>>,
 }
 
 /// Parses a script. The error holds a line and a message.
 pub fn parse(tokens: &[Token]) -> Result<Vec<Node>, (usize, String)> {
-    let mut parser = Parser { tokens, at: 0, depth: 0 };
+    parse_all(tokens, false)
+}
+
+/// Like [`parse`], for the tokens of [`super::lex::tokens_with_files`]. A compound command that is redirected or is
+/// part of a pipeline becomes a [`Simple::compound`].
+pub fn parse_with_files(tokens: &[Token]) -> Result<Vec<Node>, (usize, String)> {
+    parse_all(tokens, true)
+}
+
+fn parse_all(tokens: &[Token], pipes_compounds: bool) -> Result<Vec<Node>, (usize, String)> {
+    let mut parser = Parser { tokens, at: 0, depth: 0, pipes_compounds };
     let mut nodes = Vec::new();
     while parser.at < tokens.len() {
         nodes.extend(parser.list(&[])?);
@@ -128,6 +141,7 @@ struct Parser<'a> {
     tokens: &'a [Token],
     at: usize,
     depth: usize,
+    pipes_compounds: bool,
 }
 
 impl Parser<'_> {
@@ -193,6 +207,56 @@ impl Parser<'_> {
     }
 
     fn node(&mut self) -> Result<Node, (usize, String)> {
+        if !self.pipes_compounds || self.is_word("function") || self.is_function() {
+            return self.command();
+        }
+        let mut commands = vec![self.stage()?];
+        while self.operator() == Some("|") {
+            self.at += 1;
+            self.skip(&[";", "&"]);
+            commands.push(self.stage()?);
+        }
+        if let [only] = &mut commands[..]
+            && only.words.is_empty()
+            && let Some(compound) = only.compound.take()
+        {
+            return Ok(*compound);
+        }
+        Ok(Node::Pipeline(commands))
+    }
+
+    fn starts_compound(&self, ahead: usize) -> bool {
+        match self.tokens.get(self.at + ahead).map(|token| &token.kind) {
+            Some(Kind::Word(parts)) => {
+                matches!(literal(parts), Some("{" | "for" | "select" | "while" | "until" | "if" | "case"))
+            }
+            kind => kind == Some(&Kind::Operator("(")),
+        }
+    }
+
+    /// Parses one command of a pipeline, which may be a compound command with redirections.
+    fn stage(&mut self) -> Result<Simple, (usize, String)> {
+        let line = self.tokens.get(self.at).map_or(1, |token| token.line);
+        let mut words = Vec::new();
+        if self.starts_compound(1) && self.skip_word("!") {
+            words.push(vec![Part::Text("!".to_owned(), false)]);
+        }
+        if !self.starts_compound(0) {
+            return Ok(self.simple());
+        }
+
+        let compound = Some(Box::new(self.command()?));
+        while let Some([Token { kind: Kind::Word(sign), .. }, Token { kind: Kind::Word(operand), .. }]) =
+            self.tokens.get(self.at..self.at + 2)
+            && Redirection::of(sign).is_some()
+        {
+            words.extend([sign.clone(), operand.clone()]);
+            self.at += 2;
+        }
+        Ok(Simple { line, words, compound })
+    }
+
+    fn command(&mut self) -> Result<Node, (usize, String)> {
         if self.operator() == Some("(") {
             self.at += 1;
             let body = self.list(&[])?;
@@ -219,20 +283,26 @@ impl Parser<'_> {
                 self.at += 1;
                 self.function()
             }
-            _ if self.is_function() && !word.ends_with('=') => self.function(),
+            _ if self.is_function() => self.function(),
             _ => Ok(self.pipeline()),
         }
     }
 
     fn is_function(&self) -> bool {
         let operator = |ahead: usize| self.tokens.get(self.at + ahead).map(|token| &token.kind);
-        operator(1) == Some(&Kind::Operator("(")) && operator(2) == Some(&Kind::Operator(")"))
+        operator(1) == Some(&Kind::Operator("("))
+            && operator(2) == Some(&Kind::Operator(")"))
+            && self.word().is_some_and(|name| !name.ends_with('='))
     }
 
     fn function(&mut self) -> Result<Node, (usize, String)> {
         let name = self.word().unwrap_or_default();
         self.at += 1;
-        self.skip(&["(", ")", ";"]);
+        if self.operator() == Some("(") && self.tokens.get(self.at + 1).is_some_and(|it| it.kind == Kind::Operator(")"))
+        {
+            self.at += 2;
+        }
+        self.skip(&[";"]);
         // Only a group is accepted as the body: another function definition here would recurse without limit.
         let is_group = self.is_word("{") || self.operator() == Some("(");
         let body = if is_group { vec![self.node()?] } else { Vec::new() };
@@ -327,30 +397,32 @@ impl Parser<'_> {
         words
     }
 
-    fn pipeline(&mut self) -> Node {
-        let mut commands = Vec::new();
-        loop {
-            let line = self.tokens.get(self.at).map_or(1, |token| token.line);
-            let mut words = Vec::new();
-            while let Some(token) = self.tokens.get(self.at) {
-                match &token.kind {
-                    Kind::Word(parts) => {
-                        words.push(parts.clone());
-                        self.at += 1;
-                    }
-                    Kind::Operator("(") => {
-                        let elements = self.parenthesised();
-                        words.last_mut().into_iter().for_each(|last| last.push(Part::Array(elements.clone())));
-                    }
-                    Kind::Operator(_) => break,
+    fn simple(&mut self) -> Simple {
+        let line = self.tokens.get(self.at).map_or(1, |token| token.line);
+        let mut words = Vec::new();
+        while let Some(token) = self.tokens.get(self.at) {
+            match &token.kind {
+                Kind::Word(parts) => {
+                    words.push(parts.clone());
+                    self.at += 1;
                 }
+                Kind::Operator("(") => {
+                    let elements = self.parenthesised();
+                    words.last_mut().into_iter().for_each(|last| last.push(Part::Array(elements.clone())));
+                }
+                Kind::Operator(_) => break,
             }
-            commands.push(Simple { line, words });
-            if self.operator() != Some("|") {
-                return Node::Pipeline(commands);
-            }
+        }
+        Simple { line, words, compound: None }
+    }
+
+    fn pipeline(&mut self) -> Node {
+        let mut commands = vec![self.simple()];
+        while self.operator() == Some("|") {
             self.at += 1;
             self.skip(&[";"]);
+            commands.push(self.simple());
         }
+        Node::Pipeline(commands)
     }
 }

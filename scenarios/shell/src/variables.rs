@@ -77,6 +77,11 @@ impl Variables {
         self.values.remove(name);
     }
 
+    /// Unsets the variables whose values `keeps` rejects.
+    pub fn retain(&mut self, keeps: impl Fn(&str) -> bool) {
+        self.values.retain(|_, variable| variable.elements.values().all(|value| keeps(value)));
+    }
+
     /// Returns a variable for access by subscript.
     pub(super) fn array(&self, name: &str) -> Option<Rc<Variable>> {
         let variable = self.values.get(name)?;

@@ -13,7 +13,7 @@ impl Shell {
     pub(super) fn doubt(&mut self, name: &str) {
         let Some(body) = self.functions.get(name) else { return };
         let [Node::Pipeline(commands)] = ungrouped(body) else { return };
-        let [Simple { line, words }] = &commands[..] else { return };
+        let [Simple { line, words, .. }] = &commands[..] else { return };
         let line = *line;
         let words = words.clone();
         let words = run::subshell(self, |shell| shell.fields(&words));

@@ -75,8 +75,10 @@ impl PlaybookRunner<'_, '_> {
         if let Some(when) = task.node.get("when") {
             when.scalars(&mut conditions);
         }
-        let all: Vec<Option<bool>> =
-            conditions.into_iter().map(|condition| self.evaluate(condition, context)).collect();
+        let all: Vec<Option<bool>> = conditions
+            .into_iter()
+            .map(|it| self.evaluate(it, context).or(holds_on_fresh_host(it).then_some(true)))
+            .collect();
         if all.contains(&Some(false)) { Some(false) } else { all.into_iter().try_fold(true, |_, holds| holds) }
     }
 
@@ -148,11 +150,15 @@ impl PlaybookRunner<'_, '_> {
         for host in &scope.hosts {
             let Some(rounds) = self.rounds(task, host, scope, &shared) else {
                 let arguments = self.arguments(task, given, &self.context(host, &scope.variables, &shared));
-                self.machines.not_followed(
-                    &task.origin,
-                    "a loop over values that are only known at run time",
-                    arguments.path(),
-                );
+                if COMMANDS.contains(&module) {
+                    // The commands run once, with a placeholder for the item.
+                    let context = self.context(host, &scope.variables, &shared);
+                    self.machines.guess = scope.guess_for(task, None);
+                    self.command(&Call { task, scope, host, module, given, context }, &arguments);
+                } else if EDITORS.contains(&module) || paths::is_configuration(arguments.path()) {
+                    let doubt = arguments.doubt(&task.origin, "a loop over values that are only known at run time");
+                    self.machines.not_followed(host, arguments.path(), doubt);
+                }
                 continue;
             };
             for variables in rounds {
@@ -195,16 +201,18 @@ impl PlaybookRunner<'_, '_> {
             "file" if arguments.removes() && paths::is_configuration(path) => self.machines.remove(host, path),
             "file" | "unarchive" => {}
             _ if COMMANDS.contains(module) => self.command(call, &arguments),
-            _ if !EDITORS.contains(module) => self.machines.not_followed(origin, &format!("`{module}`"), path),
-            _ if paths::name(path).starts_with('$')
-                && arguments.0.values().any(|argument| setup::names_a_node(argument)) =>
-            {
-                self.machines.remark(
-                    origin,
-                    format!(
+            _ if !EDITORS.contains(module) && !paths::is_configuration(path) => {}
+            _ if !EDITORS.contains(module) => {
+                self.machines.not_followed(host, path, arguments.doubt(origin, &format!("`{module}`")));
+            }
+            _ if paths::name(path).starts_with('$') => {
+                self.machines.not_followed(host, path, arguments.doubt(origin, &format!("`{module}` on `{path}`")));
+                if arguments.0.values().any(|argument| setup::names_a_node(argument)) {
+                    let text = format!(
                         "cannot determine which file `{path}` is; skipping the changes that `{module}` makes to it"
-                    ),
-                );
+                    );
+                    self.machines.remark(origin, text);
+                }
             }
             _ if paths::is_configuration(path) => {
                 self.machines.kafka = self.machines.kafka.take().or_else(|| self.deployment.kafka(host));
@@ -283,10 +291,23 @@ impl PlaybookRunner<'_, '_> {
         if let Some(dir) = arguments.get(&["chdir"]) {
             script = format!("cd \"{dir}\"; {script}");
         }
-        if [".properties", ".cfg", ".sh"].iter().any(|end| script.contains(end)) {
+        let is_relevant =
+            [".properties", ".cfg", ".sh", ".py", "sed ", "perl "].iter().any(|part| script.contains(part));
+        if is_relevant || *module == "script" || setup::names_a_deciding_key(&script) {
             self.install_fallback(call);
             shell::follow(self.machines, host, &script, origin);
         }
+    }
+}
+
+/// Returns whether a condition only keeps a task from running twice.
+fn holds_on_fresh_host(condition: &str) -> bool {
+    let words: Vec<&str> = condition.split([' ', '|']).filter(|word| !word.is_empty()).collect();
+    match words[..] {
+        ["not", result] | [result, "==", "false" | "False"] => result.ends_with(".stat.exists"),
+        [result] => result.ends_with(".changed"),
+        [result, "changed"] | [result, "is", "changed"] => result != "not",
+        _ => false,
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::limits;
 use faultline_types::zk::release::ZooKeeperRelease;
 
+use super::doubts::{self, Doubt};
 use super::paths::{self, common_suffix_len, is_configuration, name};
 use super::shipped;
 use super::text::{Origin, Text};
@@ -28,17 +29,18 @@ pub(crate) struct Stored {
     pub(crate) path: String,
     pub(crate) text: Text,
     /// Whether the file was written rather than only read.
-    is_written: bool,
+    pub(super) is_written: bool,
 }
 
 /// All hosts. The host with the empty name is the one on which the script runs.
+#[derive(Clone)]
 pub(crate) struct Machines<'a> {
     /// The files, with the most recently written one last.
-    files: Vec<Stored>,
+    pub(super) files: Vec<Stored>,
     /// The configuration files of started servers, as they were at the start.
-    started: Vec<Stored>,
+    pub(super) started: Vec<Stored>,
     /// Files given by the user, which replace files of the same name on any host.
-    named: &'a [File<'a>],
+    pub(super) named: &'a [File<'a>],
     /// Replacements for the distribution's default files, by host and kind.
     stand_ins: Vec<(String, Kind, Text)>,
     pub(crate) read_file: Beside<'a>,
@@ -47,11 +49,17 @@ pub(crate) struct Machines<'a> {
     pub(crate) remarks: Vec<Note>,
     /// Whether a command changed a server's configuration file in a way that could not be evaluated.
     pub(super) has_unknown_edit: bool,
-    /// Location of the undecided condition around the current command, if any.
+    /// Location of the undecided condition around the current Ansible task, if any.
     pub(crate) guess: Option<Origin>,
+    /// Location of the undecided condition around the current shell command, if any.
+    pub(super) branch: Option<Origin>,
+    /// Doubts about files that have not been read yet, each with its host and a pattern for the path.
+    pub(super) pending: Vec<(String, String, Doubt)>,
+    /// Pairs of paths that `ln` has made one file, each with its host.
+    pub(super) links: Vec<(String, [String; 2])>,
     pub(crate) kafka: Option<Named>,
     pub(crate) zookeeper: Option<ZooKeeperRelease>,
-    steps: usize,
+    pub(super) steps: usize,
 }
 
 impl<'a> Machines<'a> {
@@ -66,6 +74,9 @@ impl<'a> Machines<'a> {
             remarks: Vec::new(),
             has_unknown_edit: false,
             guess: None,
+            branch: None,
+            pending: Vec::new(),
+            links: Vec::new(),
             kafka: None,
             zookeeper: None,
             steps: 0,
@@ -104,17 +115,6 @@ impl<'a> Machines<'a> {
         }
     }
 
-    /// Reports an edit of a server's configuration file that cannot be evaluated.
-    pub(crate) fn not_followed(&mut self, origin: &Origin, what: &str, path: &str) {
-        if is_configuration(path) && !paths::is_backup_or_template(path) {
-            self.has_unknown_edit = true;
-            self.remark(
-                origin,
-                format!("{what} is not followed: `{}` may differ from the simulated settings", name(path)),
-            );
-        }
-    }
-
     /// Records the version in the name of an archive or directory, such as `kafka_2.13-3.6.1.tgz`.
     pub(crate) fn detect_version(&mut self, word: &str) {
         let number = |text: &'_ str| {
@@ -133,7 +133,7 @@ impl<'a> Machines<'a> {
     }
 
     /// Returns the latest file at `path`, or else the one with the most similar path.
-    fn find(&self, host: &str, path: &str) -> Option<&Stored> {
+    pub(super) fn find(&self, host: &str, path: &str) -> Option<&Stored> {
         let own = self.files.iter().filter(|file| file.host == host);
         let alike = own.filter_map(|file| Some(((file.path == path, common_suffix_len(&file.path, path)?), file)));
         alike.max_by_key(|(common_suffix_len, _)| *common_suffix_len).map(|(_, file)| file)
@@ -142,6 +142,17 @@ impl<'a> Machines<'a> {
     /// Returns whether a file is known to exist.
     pub(super) fn has(&self, host: &str, path: &str) -> bool {
         self.find(host, path).is_some_and(|file| file.is_written || !file.text.lines.is_empty())
+    }
+
+    /// Returns whether a file or directory certainly exists at this very path.
+    pub(super) fn exists(&self, host: &str, path: &str, is_directory: bool) -> bool {
+        if is_directory {
+            return !self.below(host, path).is_empty();
+        }
+        match self.find(host, path) {
+            Some(file) => self.has(host, path) && !paths::are_far_apart(&file.path, path),
+            None => self.named.iter().any(|(file, _)| common_suffix_len(file, path).is_some()),
+        }
     }
 
     /// Returns the user's file that corresponds to a path on a host. `by` is the command that refers to it.
@@ -184,17 +195,46 @@ impl<'a> Machines<'a> {
     /// Returns the contents of a file: as written earlier, or else the user's file of that name, or else the
     /// distribution's default.
     pub(crate) fn read(&mut self, host: &str, path: &str, by: &Origin) -> Option<Text> {
-        let stored = self.find(host, path).cloned();
-        let is_in_project = !path.starts_with(['/', '$', '~']) && self.project_file(path, by).is_some();
-        if let Some(stored) = stored.filter(|stored| stored.path == path || !is_in_project) {
-            return Some(stored.text);
+        let (own, mut text) = self.locate(host, path, by)?;
+        if paths::are_far_apart(&own, path) {
+            text.doubt(Doubt::new(
+                doubts::any(),
+                by,
+                format_args!("`{path}`, which may be another file than `{own}`,"),
+            ));
         }
-        let text = self.fallback_text(host, path).or_else(|| self.user_file(path, by)).or_else(|| {
-            let text = Text::written(&shipped::file(path, self.kafka.as_ref())?, by);
-            Some(Text { is_shipped: true, ..text })
-        })?;
-        self.store(Stored { host: host.to_owned(), path: path.to_owned(), text: text.clone(), is_written: false });
         Some(text)
+    }
+
+    /// Like [`Self::read`], and also returns the path under which the file is stored.
+    pub(super) fn locate(&mut self, host: &str, path: &str, by: &Origin) -> Option<(String, Text)> {
+        let stored = self.find(host, path).cloned();
+        let is_in_project = self.is_in_project(path, by);
+        if let Some(stored) = stored.filter(|stored| stored.path == path || !is_in_project) {
+            return Some((stored.path, stored.text));
+        }
+
+        let mut text = self.fallback_text(host, path).or_else(|| self.user_file(path, by)).or_else(|| {
+            let mut text = Text { is_shipped: true, ..Text::written(&shipped::file(path, self.kafka.as_ref())?, by) };
+            if !paths::is_in_installation(path) {
+                text.doubt(Doubt::new(doubts::any(), by, format_args!("`{path}`, which was not found,")));
+            }
+            Some(text)
+        })?;
+        for (own, pattern, doubt) in &self.pending {
+            // A script that is missing edits what is installed, not the project's templates.
+            let is_template = is_in_project || paths::is_backup_or_template(path) || !is_configuration(path);
+            if own == host && paths::may_be(pattern, path) && !(doubt.is_blind && is_template) {
+                text.doubt(doubt.clone());
+            }
+        }
+        self.store(Stored { host: host.to_owned(), path: path.to_owned(), text: text.clone(), is_written: false });
+        Some((path.to_owned(), text))
+    }
+
+    /// Returns whether a relative path names a file of the project.
+    pub(super) fn is_in_project(&self, path: &str, by: &Origin) -> bool {
+        !path.starts_with(['/', '$', '~']) && self.project_file(path, by).is_some()
     }
 
     fn fallback_text(&self, host: &str, path: &str) -> Option<Text> {
@@ -228,15 +268,27 @@ impl<'a> Machines<'a> {
 
     /// Overwrites a file. A configuration file stays unchanged if its new contents are entirely unknown.
     pub(crate) fn write(&mut self, host: &str, path: &str, mut text: Text, by: &Origin) {
+        text.explain_gap(by);
         if text.has_gap && is_configuration(path) {
-            self.not_followed(by, "the output that is written here", path);
+            self.has_unknown_edit |= !paths::is_backup_or_template(path);
             if text.lines.is_empty() {
-                return;
+                if let Some((_, old)) = self.locate(host, path, by) {
+                    text.insert(0, Text { doubts: Vec::new(), ..old });
+                    text.lines.iter_mut().for_each(|line| line.settles = 0);
+                } else {
+                    return self.remark(by, format!("the contents that this gives `{}` are unknown", name(path)));
+                }
             }
             text.has_gap = false;
         }
-        if let Some(guess) =
-            self.guess.clone().filter(|_| is_configuration(path) && !paths::is_backup_or_template(path))
+
+        if let Some(old) = self.find(host, path).filter(|old| old.is_written && old.path == path) {
+            self.doubt_guess(&old.text, &mut text);
+        }
+        self.doubt_other_names(host, path, &text, by);
+        if let Some(guess) = self.branch.clone().or(self.guess.clone())
+            && is_configuration(path)
+            && !paths::is_backup_or_template(path)
         {
             self.remark(
                 &guess,
@@ -266,13 +318,25 @@ impl<'a> Machines<'a> {
         creates: bool,
         change: impl FnOnce(&mut Self, Text) -> Option<Text>,
     ) {
-        let Some(old) = self.read(host, path, by).or_else(|| creates.then(Text::default)) else {
-            return self.not_followed(by, "an edit of a file that was not found", path);
+        let Some((own, old)) =
+            self.locate(host, path, by).or_else(|| creates.then(|| (path.to_owned(), Text::default())))
+        else {
+            if is_configuration(path) && !paths::is_backup_or_template(path) {
+                self.has_unknown_edit = true;
+                self.remark(by, format!("an edit of `{}`, which was not found, is not followed", name(path)));
+            }
+            return;
         };
-        let own = self.find(host, path).map_or(path, |file| &file.path).to_owned();
-        if let Some(new) = change(self, old) {
-            self.write(host, &own, new, by);
+        let Some(mut new) = change(self, old.clone()) else { return };
+        if paths::are_far_apart(&own, path) {
+            new.doubt_differences(
+                &old,
+                by,
+                format_args!("the edit of `{path}`, which may be another file than `{own}`,"),
+            );
         }
+        self.doubt_guess(&old, &mut new);
+        self.write(host, &own, new, by);
     }
 
     /// Reports that an edit matched no line.
@@ -333,9 +397,7 @@ impl<'a> Machines<'a> {
             let is_only =
                 self.started.iter().filter(|it| (&it.host, &it.path) == (&file.host, &file.path)).count() == 1;
             if let Some(later) = self.find(&file.host, &file.path).filter(|it| is_only && it.is_written && is_its(it)) {
-                file.text.lines.retain(|line| line.text.starts_with(OVERRIDE));
-                file.text.is_shipped = false;
-                file.text.insert(0, later.text.clone());
+                file.text = restarted(&file.text, &later.text);
             }
         }
         let is_read = |file: &&Stored| {
@@ -358,6 +420,23 @@ impl<'a> Machines<'a> {
 /// Marks a line that comes from `--override` rather than from the file. Java's properties parser skips it as
 /// whitespace.
 pub(super) const OVERRIDE: char = '\u{c}';
+
+/// Returns the configuration of a server that started with `first`, once it is restarted with the file `later`.
+fn restarted(first: &Text, later: &Text) -> Text {
+    let overrides = first.lines.iter().filter(|line| line.text.starts_with(OVERRIDE));
+    let mut text = later.clone();
+    // A program that runs after the start and does not name the file is a client.
+    while text.doubts.len() > first.doubts.len() && text.doubts.pop_if(|doubt| doubt.is_blind).is_some() {}
+    for line in overrides {
+        text.append(Text::written(&line.text, &line.origin));
+    }
+
+    let edit = later.lines.iter().find(|line| !first.lines.contains(line)).or(later.lines.last());
+    if let Some(edit) = edit {
+        text.doubt_differences(first, &edit.origin, "whether the server is restarted after this edit");
+    }
+    text
+}
 
 /// Returns the value that distinguishes a server from the others on its host.
 fn node(text: &Text) -> String {

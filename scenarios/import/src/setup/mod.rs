@@ -6,27 +6,35 @@
 //! - `shell` runs scripts, and `modules` applies the Ansible modules that edit a file.
 //! - `start` runs the commands of a container.
 //! - `sed` and `pattern` implement `sed` and regular expressions.
+//! - `doubts` tracks the deciding settings that a file may have otherwise than its lines say. `unfollowed` finds the
+//!   files that an unevaluated edit may change, and `reach` the settings.
 //! - `shipped` has the default files of Kafka and ZooKeeper.
 
+mod doubts;
 #[cfg(test)]
 mod import_tests;
 mod machines;
 pub(super) mod modules;
 pub(super) mod paths;
 mod pattern;
+mod reach;
 mod sed;
 pub(super) mod shell;
 mod shipped;
+#[cfg(test)]
+mod soundness_tests;
 pub(super) mod start;
 #[cfg(test)]
 mod tests;
 mod text;
+mod unfollowed;
 
 use faultline_experiments::containers_started;
 
 use super::properties::Property;
-use super::{Beside, Findings, Kind, Place, kind_of_options};
+use super::{Beside, Findings, Kind, NoteKind, Place, kind_of_options};
 use crate::assemble::several::{File, Files};
+use crate::census::statements::Setting;
 use crate::compose::project;
 use crate::properties::listeners::Known;
 use crate::properties::source::{Source, has_placeholder};
@@ -48,7 +56,7 @@ pub(super) fn is_script((file, text): &File<'_>) -> bool {
 /// Returns the kind of server that a script configures, judging by the script alone.
 pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
     let mut machines = Machines::new(&[], &|_| None);
-    shell::follow(&mut machines, "", Some(text).filter(|_| is_script(&(file, text)))?, &Origin::new(file, 1));
+    shell::skim(&mut machines, Some(text).filter(|_| is_script(&(file, text)))?, &Origin::new(file, 1));
     // A script that only installs and starts Kafka counts as a setup script, unless it also injects faults.
     let is_installed = machines.kafka.is_some() && containers_started(text).1 == 0;
     let kinds = [Kind::Broker, Kind::Ensemble].into_iter().filter(|_| machines.is_changed() || is_installed);
@@ -61,6 +69,11 @@ pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
 pub(super) fn names_a_node(text: &str) -> bool {
     let text = text.replace('\\', "");
     NODE_PROPERTIES.iter().any(|key| text.contains(key))
+}
+
+/// Returns whether a script mentions a setting that decides an audit.
+pub(super) fn names_a_deciding_key(text: &str) -> bool {
+    !doubts::named(text).is_empty()
 }
 
 /// Returns the brokers and ZooKeeper servers that the scripts configure, plus one for each given configuration file
@@ -82,7 +95,7 @@ pub(super) fn read(
     for (file, text) in &scripts {
         let mut machines = Machines::new(&others, read_file);
         machines.kafka.clone_from(&kafka);
-        shell::follow(&mut machines, "", text, &Origin::new(file, 1));
+        shell::set_up(&mut machines, text, &Origin::new(file, 1));
         let is_colocated = !machines.running(Kind::Ensemble).is_empty();
         for (kind, sources) in [(Kind::Broker, &mut brokers), (Kind::Ensemble, &mut ensemble)] {
             let of = |stored: &Stored| {
@@ -136,7 +149,15 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     let last = text.lines.last().map(|line| line.origin.clone()).unwrap_or_default();
     let first = text.lines.first().map_or(&last, |line| &line.origin);
     let mut found = Findings::default();
-    let mut source = Source::read(&first.file, &text.plain(), &mut found);
+    let mut source = Source::read(&first.file, &doubts::without_unknown_keys(text), &mut found);
+    doubts::report(text, findings);
+    for setting in Setting::OF_BROKERS.into_iter().filter(|setting| source.value(setting.property()).is_some()) {
+        let place = source.place(setting.property());
+        // No line of the user's sets the offsets topic's factor in the file that Kafka ships.
+        if !text.is_shipped || setting != Setting::OffsetsFactor {
+            findings.note(NoteKind::Final(setting), place, String::new());
+        }
+    }
     let origin = |line: usize| text.lines.get(line.saturating_sub(1)).map_or(&last, |line| &line.origin);
     for property in &mut source.properties {
         let origin = origin(property.line);

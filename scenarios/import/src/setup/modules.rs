@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::doubts::{self, Doubt};
 use super::pattern::{Dialect, Pattern, Skipped};
 use super::{Machines, Origin, Text};
 
@@ -29,6 +30,18 @@ impl Arguments {
 
     pub(crate) fn removes(&self) -> bool {
         self.get(&["state"]) == Some("absent")
+    }
+
+    /// Describes what a task that is not evaluated may change, judging by the literal parts of its arguments.
+    pub(crate) fn doubt(&self, origin: &Origin, what: &str) -> Doubt {
+        let written = self.get(&["line", "block", "content", "replace", "option"]).unwrap_or_default();
+        let mut keys = doubts::set_by(written);
+        match self.get(&["regexp", "regex", "search_string"]) {
+            Some(pattern) => keys.extend(super::reach::matched(pattern, None)),
+            None if written.is_empty() => keys = doubts::any(),
+            None => {}
+        }
+        Doubt::new(keys, origin, what)
     }
 
     /// Returns the index of the first `true` if `firstmatch` is set, or else of the last one.
@@ -66,7 +79,7 @@ pub(crate) fn edit(machines: &mut Machines<'_>, host: &str, module: &str, argume
         };
         let new = new.inspect_err(|why| why.report_limit(machines, origin)).ok();
         match &new {
-            None => machines.not_followed(origin, &format!("this `{module}`"), path),
+            None => machines.not_followed(host, path, arguments.doubt(origin, &format!("this `{module}`"))),
             Some((_, false)) => machines.report_no_match(origin, path, &old),
             Some(_) => {}
         }
@@ -78,7 +91,8 @@ pub(crate) fn edit(machines: &mut Machines<'_>, host: &str, module: &str, argume
 type Edited = Result<(Text, bool), Skipped>;
 
 fn python_pattern(text: &str) -> Result<Pattern, Skipped> {
-    Pattern::new(text, Dialect::Extended).ok_or(Skipped::Unsupported)
+    let is_known = !text.replace("\\$", "").contains("${");
+    Pattern::new(text, Dialect::Extended).filter(|_| is_known).ok_or(Skipped::Unsupported)
 }
 
 fn line(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {

@@ -1,5 +1,11 @@
 //! Heuristics for paths on a host. A file may have several paths, because of symbolic links and unknown variables.
 
+use faultline_shell::glob;
+
+use super::doubts;
+
+/// Words in the names of variables that hold the path of something other than a server's configuration.
+const OTHER_FILES: &[&str] = &["log", "pid", "lock", "jaas", "service", "unit", "profile", "myid", "hosts"];
 /// Words in file names that mark a backup or a template.
 const SPARE: &[&str] =
     &["bak", "backup", "orig", "original", "old", "tmp", "template", "tpl", "j2", "sample", "example", "default"];
@@ -54,6 +60,37 @@ pub(super) fn common_suffix_len(a: &str, b: &str) -> Option<usize> {
     let may_be =
         name(a) == name(b) && is_kraft_config(a) == is_kraft_config(b) && !is_sibling && !pairs().any(is_other);
     may_be.then(|| pairs().take_while(|(a, b)| a == b).count())
+}
+
+/// Returns whether a file's name is a pattern or has a part that only the real host knows.
+pub(super) fn is_uncertain(path: &str) -> bool {
+    let name = name(path).to_lowercase();
+    name.contains(['$', '*', '?', '[']) && !OTHER_FILES.iter().any(|word| name.contains(word))
+}
+
+/// Returns whether a path with wildcards or placeholders may refer to the file at `path`.
+pub(super) fn may_be(pattern: &str, path: &str) -> bool {
+    let pattern = doubts::as_glob(pattern);
+    let beside = format!("{}{}", pattern.strip_suffix(name(&pattern)).unwrap_or_default(), name(path));
+    let is_in_directory = !pattern.starts_with('/')
+        || !path.starts_with('/')
+        || glob::matches(&pattern, path)
+        || common_suffix_len(&beside, path).is_some_and(|shared| shared > 1);
+    is_in_directory && glob::matches(name(&pattern), name(path))
+}
+
+/// Returns whether a file is in a directory in which Kafka or ZooKeeper may have been installed with it.
+pub(super) fn is_in_installation(path: &str) -> bool {
+    let dir = path.rsplit('/').nth(1).unwrap_or("config");
+    ["conf", "kraft", "kafka", "zookeeper", "etc", "$"].iter().any(|word| dir.contains(word))
+}
+
+/// Returns whether two paths with the same name are written out in full and differ in more than a link to the
+/// installation would explain.
+pub(super) fn are_far_apart(a: &str, b: &str) -> bool {
+    let is_whole = |path: &str| path.starts_with('/') && !path.contains(['$', '*']);
+    let is_in_config = |path: &str| path.rsplit('/').skip(1).take(2).any(|dir| matches!(dir, "config" | "conf"));
+    a != b && is_whole(a) && is_whole(b) && !(is_in_config(a) && common_suffix_len(a, b).is_some_and(|it| it > 1))
 }
 
 #[test]

@@ -60,6 +60,32 @@ impl Pattern {
         builder.build().ok().map(Self)
     }
 
+    /// Like [`Self::new`], for `sed` and `grep`, in which Python's classes, lazy quantifiers and lookarounds mean
+    /// something else.
+    pub(super) fn posix(text: &str, dialect: Dialect) -> Option<Self> {
+        let mut chars = text.chars().peekable();
+        let mut is_in_bracket = false;
+        while let Some(c) = chars.next() {
+            match c {
+                '\\' => {
+                    let letters = if is_in_bracket { "nt" } else { "ntrsSwWb" };
+                    chars
+                        .next()
+                        .filter(|c| if c.is_alphabetic() { letters.contains(*c) } else { !"`'".contains(*c) })?;
+                }
+                '[' => is_in_bracket = true,
+                ']' => is_in_bracket = false,
+                '(' | '*' | '+' | '?'
+                    if !is_in_bracket && dialect == Dialect::Extended && chars.peek() == Some(&'?') =>
+                {
+                    return None;
+                }
+                _ => {}
+            }
+        }
+        Self::new(text, dialect)
+    }
+
     /// Returns whether the pattern matches anywhere in the line.
     pub(crate) fn is_in(&self, line: &str) -> Result<bool, Skipped> {
         self.0.is_match(line).map_err(exhausted)

@@ -28,6 +28,8 @@ pub(crate) struct Launch<'a> {
     pub(crate) environment: &'a [Variable],
     /// Whether further variables may be set, so that the default in `${NAME:-default}` may not apply.
     pub(crate) has_unknown_variables: bool,
+    /// Returns whether a variable is certainly unset unless a command assigns it, so that tests of it are decided.
+    pub(crate) is_unset: &'a dyn Fn(&str) -> bool,
     /// The working directory; empty if it is unknown.
     pub(crate) dir: &'a str,
     /// Returns whether a program, as the script names it, is the image's own way to configure and start the server.
@@ -69,6 +71,13 @@ pub(crate) fn started(machines: &Machines<'_>) -> Vec<Stored> {
 /// Returns the files that were placed or written, with the latest last.
 pub(crate) fn written(machines: &Machines<'_>) -> Vec<(String, Text)> {
     machines.written().map(|file| (file.path.clone(), file.text.clone())).collect()
+}
+
+/// Returns an empty text with the doubts of the commands that may have changed any configuration, for an entry point
+/// that reads a file which no command has named.
+pub(crate) fn unnamed(machines: &Machines<'_>) -> Text {
+    let blind = machines.pending.iter().filter(|(_, pattern, _)| pattern == "*");
+    Text { doubts: blind.map(|(.., doubt)| doubt.clone()).collect(), ..Text::default() }
 }
 
 /// Removes the properties that are still as the distribution ships them, and returns them.

@@ -24,7 +24,7 @@ fn a_brace_range_may_descend() {
 #[test]
 fn the_backtracking_limit_is_reported_and_leaves_the_file_unchanged() {
     let line = "a".repeat(40);
-    for command in ["sed -E -i 's/(a|a(?=a))*(?=b)/x/'", "grep -E '(a|a(?=a))*(?=b)'"] {
+    for command in [r"sed -E -i 's/(a|a|\ba)*\bb/x/'", r"grep -E '(a|a|\ba)*\bb'"] {
         let (text, remarks) = written(&format!("echo {line} > server.properties\n{command} server.properties"));
         assert_eq!(text, line);
         assert!(remarks[0].starts_with("limit reached: a regular expression"), "{remarks:?}");

@@ -13,3 +13,8 @@ pub(crate) fn open(name: &str) -> String {
 pub(super) fn is_argument(value: &str) -> bool {
     value.starts_with("${ARGUMENT_")
 }
+
+/// Returns whether a value is a single placeholder, about which nothing is known.
+pub(super) fn is_placeholder(value: &str) -> bool {
+    value.strip_prefix("${").and_then(|rest| rest.strip_suffix('}')).is_some_and(|name| name.chars().all(is_name_char))
+}
