@@ -242,7 +242,7 @@ fn addresses(rest: &mut &str) -> Option<(Option<String>, Option<String>)> {
 fn the_literal_text_of_a_script_bounds_its_keys() {
     let lines = "listeners=PLAINTEXT://:9092\nmin.insync.replicas=2\n#default.replication.factor=3";
     let text = Text::standing(lines, &super::Origin::new("f", 1));
-    let all = "default min offsets server unclean";
+    let all = "default min offsets server unclean zookeeper";
     for (script, expected) in [
         ("/^listeners/{s/9092/9093/2}", ""),
         ("0,/^listeners=.*/s//listeners=${HOST}/", ""),

@@ -109,6 +109,7 @@ fn an_edit_that_names_its_key_leaves_only_that_unread() {
         r#"
         perl -pi -e "s/^$K=.*/$K=$N/" $F
         sed -i "/insync/{s/2/$N/}" $F
+        awk -F= -v n=$N '$1=="min.insync.replicas"{$0=$1"="n}1' $F > $F.new; mv $F.new $F
         sed -i "s/REPLICAS=2/replicas=3/I" $F
         sed -i "s/replicas=$OLD/replicas=3/" $F
         crudini --set $F '' $K 3
@@ -139,7 +140,7 @@ fn an_edit_of_unknown_extent_leaves_all_settings_unread() {
     check(
         "all",
         r#"
-        awk -F= '$1=="a"{$0=$1"=3"}1' $F > $F.new; mv $F.new $F
+        awk 'NR > 1' $F > $F.new; mv $F.new $F
         python3 -c "open('$F','a').write(x)"
         python3 configure.py
         printf '$a\nx\n.\nw\n' | ed -s $F

@@ -10,6 +10,9 @@ use crate::setup::pattern::{Dialect, Pattern, Skipped};
 use crate::setup::sed::Sed;
 use crate::setup::{Text, paths, reach};
 
+/// Number of lines whose reading counts as one command.
+const LINES_PER_STEP: usize = 100;
+
 impl Shell<'_, '_> {
     pub(super) fn read(&mut self, path: &str) -> Text {
         if path == "/dev/null" {
@@ -19,6 +22,10 @@ impl Shell<'_, '_> {
         let path = paths::within(&self.dir, path);
         let text = self.machines.read(&self.host, &path, &self.origin);
         self.accesses.push(Access { path, writes: false });
+        // A loop that copies a long file must reach the limit of commands sooner than one that does not.
+        for _ in 0..text.as_ref().map_or(0, |text| text.lines.len() / LINES_PER_STEP) {
+            self.machines.count_step(&self.origin);
+        }
         text.unwrap_or_else(Text::unknown)
     }
 
