@@ -19,10 +19,10 @@ use faultline_types::kafka::release::KafkaRelease;
 use self::node_pools::{Pool, is_pool};
 use self::racks::{Awareness, Rack};
 use super::fields::Fields;
-use super::releases::Range;
 use super::releases::table::{NO_ANNOTATIONS, NO_ZOOKEEPER};
+use super::releases::{Range, Releases};
 use super::resources;
-use super::scheduling::{self, Constraints, Set};
+use super::scheduling::{self, Constraints, Set, Site};
 use crate::assemble::managed::{self, Member, Server};
 use crate::assemble::separate::Group;
 use crate::container::images::Image;
@@ -94,12 +94,7 @@ fn resource(
     };
     let name = resources::name(resource).unwrap_or("kafka");
     let place = Place { file, line: kafka.at.line };
-    let inline = fields.items(spec, &["nodePools"]).iter();
-    let inline = inline.map(|pool| Pool::new(file, fields.text(pool, &["name"]).unwrap_or("kafka"), pool, fields));
-    let own = documents.iter().filter(|document| node_pools::belongs_to(&document.node, resource));
-    let mut pools: Vec<Pool<'_>> = inline.chain(own.map(|pool| Pool::of_resource(pool, fields))).collect();
-    // The operator numbers nodes across all pools, in the order of the pools' names.
-    pools.sort_by_key(|pool| pool.name);
+    let mut pools = pools(document, spec, documents, fields);
 
     let zookeeper = zookeeper(document, spec, &pools, fields, findings);
     let lacks_node_pools = annotation(resource, "node-pools", fields) != Some("enabled");
@@ -122,17 +117,7 @@ fn resource(
         pools.push(Pool::new(file, "kafka", kafka, fields));
     }
 
-    let of_image = || fields.parsed(kafka, &["image"], |image| Image::new(image.to_owned()).kafka());
-    let release = fields.parsed(kafka, &["version"], Named::parse).or(of_image());
-    let mut releases = operator::releases(document, kafka, stated, release.as_ref(), findings);
-    if zookeeper.is_some() {
-        releases.narrow(Range::before(NO_ZOOKEEPER));
-    } else if lacks_node_pools && operator::api(resource).is_some() {
-        releases.narrow(Range::since(NO_ANNOTATIONS));
-    }
-    let has_default_version =
-        stated.is_some_and(Range::is_bounded) && kafka.get("version").or(kafka.get("image")).is_none();
-    let release = if has_default_version { releases.default_kafka() } else { release };
+    let (release, mut releases) = versions(document, kafka, stated, zookeeper.is_some(), fields, findings);
 
     let awareness = Awareness::read(file, kafka, &mut releases, fields);
     let mut sets = Vec::new();
@@ -198,13 +183,67 @@ fn resource(
     }
 
     let Some((zookeeper, sites)) = zookeeper.zip(sites.next()) else { return Some(managed::kraft(members, false)) };
+    Some(with_ensemble(members, name, file, zookeeper, sites, fields, findings))
+}
+
+/// Returns the pools of a resource: those of Event Streams, and the `KafkaNodePool` resources that belong to it.
+fn pools<'a>(
+    Document { file, node: resource }: &'a Document<'_>,
+    spec: &'a Node,
+    documents: &'a [Document<'_>],
+    fields: &Fields,
+) -> Vec<Pool<'a>> {
+    let inline = fields.items(spec, &["nodePools"]).iter();
+    let inline = inline.map(|pool| Pool::new(file, fields.text(pool, &["name"]).unwrap_or("kafka"), pool, fields));
+    let own = documents.iter().filter(|document| node_pools::belongs_to(&document.node, resource));
+    let mut pools: Vec<Pool<'_>> = inline.chain(own.map(|pool| Pool::of_resource(pool, fields))).collect();
+    // The operator numbers nodes across all pools, in the order of the pools' names.
+    pools.sort_by_key(|pool| pool.name);
+    pools
+}
+
+/// Returns the Kafka version of a resource, and the releases of the operator that can run it.
+fn versions(
+    document: &Document<'_>,
+    kafka: &Node,
+    stated: Option<Range>,
+    has_zookeeper: bool,
+    fields: &Fields,
+    findings: &mut Findings,
+) -> (Option<Named>, Releases) {
+    let of_image = || fields.parsed(kafka, &["image"], |image| Image::new(image.to_owned()).kafka());
+    let release = fields.parsed(kafka, &["version"], Named::parse).or(of_image());
+    let mut releases = operator::releases(document, kafka, stated, release.as_ref(), findings);
+    if has_zookeeper {
+        releases.narrow(Range::before(NO_ZOOKEEPER));
+    } else if annotation(&document.node, "node-pools", fields) != Some("enabled")
+        && operator::api(&document.node).is_some()
+    {
+        releases.narrow(Range::since(NO_ANNOTATIONS));
+    }
+    let has_default_version =
+        stated.is_some_and(Range::is_bounded) && kafka.get("version").or(kafka.get("image")).is_none();
+    (if has_default_version { releases.default_kafka() } else { release }, releases)
+}
+
+/// Returns the cluster `name` with the ensemble in its section `zookeeper`, whose servers run in `sites`.
+fn with_ensemble(
+    members: Vec<Member>,
+    name: &str,
+    file: &str,
+    zookeeper: &Node,
+    sites: Vec<Option<Site>>,
+    fields: &Fields,
+    findings: &mut Findings,
+) -> Group {
     node_pools::volumes(zookeeper, fields);
     let server = |(index, site)| Server { id: index + 1, machine: format!("{name}-zookeeper-{index}"), site };
+    let release = members.first().and_then(|member| member.source.release.as_ref());
     let release = release.and_then(|named| named.release.with_zookeeper()).map(KafkaRelease::zookeeper);
     let options = options::zookeeper(file, fields.options(zookeeper, &["config"]), findings);
     let settings = Source::new(file, zookeeper.at.line, options);
     let servers = sites.into_iter().enumerate().map(server).collect();
-    Some(managed::with_zookeeper(members, servers, Source { zookeeper: release, ..settings }, [5, 2]))
+    managed::with_zookeeper(members, servers, Source { zookeeper: release, ..settings }, [5, 2])
 }
 
 /// Reads the constraints in the pod template of a pool, of `spec.kafka` or of `spec.zookeeper`.
