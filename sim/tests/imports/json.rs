@@ -42,7 +42,7 @@ fn kafka() -> Value {
 #[test]
 fn a_cluster_is_the_same_however_its_json_was_saved() {
     let values = json!({"commonAnnotations": {"n": NOTE}, "image": {"repository": "bitnami/kafka", "tag": "3.7.0"},
-        "controller": {"replicaCount": 5}, "kraft": {"enabled": true}});
+        "controller": {"replicaCount": 5.0}, "kraft": {"enabled": true}});
     let inventory = json!({"zookeeper": {"hosts": {"zk": null}},
         "kafka_broker": {"hosts": {"k1": null, "k2": null}, "vars": {"note": NOTE}}});
     let variables = json!({"KAFKA_BROKER_ID": 1, "KAFKA_ZOOKEEPER_CONNECT": "zk:2181", "NOTE": NOTE});

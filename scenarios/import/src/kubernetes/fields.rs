@@ -163,7 +163,9 @@ impl Fields {
             findings.unread(place, Hidden::SERVERS, format!("`{key}` is a placeholder; runs use {DEFAULT_REPLICAS}"));
             return Some(DEFAULT_REPLICAS);
         }
-        self.parsed(node, &[key], |text| text.trim().parse().ok()).map(|count| findings.replicas(place, count))
+        // Helm and Kubernetes read `5.0` as 5.
+        let whole = |text: &str| text.trim().trim_end_matches(".0").parse().ok();
+        self.parsed(node, &[key], whole).map(|count| findings.replicas(place, count))
     }
 
     /// Marks `node` as not imported, with the reason to report.
