@@ -38,6 +38,8 @@ pub(crate) struct Text<'a> {
 /// A statement with its file.
 struct Stated<'a> {
     file: &'a Text<'a>,
+    /// Whether the file has topic resources. It may be too large to search for each statement.
+    has_topics: bool,
     statement: Statement,
 }
 
@@ -70,7 +72,8 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
     for file in files {
         let is_program = !file.is_read && source_code::is_program(file.file);
         let own = if is_program { source_code::topic_factors(file.text) } else { statements::scan(file.text) };
-        stated.extend(own.into_iter().map(|statement| Stated { file, statement }));
+        let has_topics = topics::has_resource(file.text);
+        stated.extend(own.into_iter().map(|statement| Stated { file, has_topics, statement }));
     }
     stated.retain(|found| !excluded.contains(&normal(Path::new(&found.place()))));
     for note in import.notes.iter().flatten() {
@@ -388,7 +391,7 @@ fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut
         let worst = imported(std::slice::from_ref(cluster), setting).into_iter().min_by_key(rank);
         let has_several_nodes = hidden == Hidden::One(setting) && crate::is_yaml(&note.file);
         let is_elsewhere = |found: &Stated<'_>| match found.statement.setting {
-            Setting::TopicFactor => setting == Setting::DefaultFactor && topics::has_resource(found.file.text),
+            Setting::TopicFactor => setting == Setting::DefaultFactor && found.has_topics,
             own if found.file.file == note.file => own == setting && has_several_nodes,
             // In other formats, the line may be a default that this one overrides.
             own => own == setting && found.file.file.ends_with(".properties"),
@@ -414,7 +417,7 @@ fn unapplied(found: &Stated<'_>, clusters: &[Scenario], census: &Census) -> Opti
     let cluster = &clusters[0];
     let is_of_topic = matches!(setting, Setting::TopicFactor | Setting::TopicMinIsr);
     // The importer of Strimzi's topics accounts for each of their fields.
-    let is_imported_topic = is_of_topic && found.file.is_read && topics::has_resource(found.file.text);
+    let is_imported_topic = is_of_topic && found.file.is_read && found.has_topics;
     if *setting == Setting::Acks || is_imported_topic {
         return None;
     }
