@@ -10,7 +10,7 @@ use faultline_scenario::census::Fact;
 use crate::properties::address::{Endpoint, is_local, is_same};
 use crate::properties::brokers::BrokerFile;
 use crate::properties::zoo_cfg::{Server, ZooCfg};
-use crate::remarks::findings::Hidden;
+use crate::remarks::findings::{Hidden, NoteKind};
 use crate::{Findings, Place, UNKNOWN_SERVERS};
 
 /// Maps each entry to the indices of its servers in the ensemble.
@@ -208,6 +208,14 @@ fn list_servers(endpoints: &[Endpoint], place: Place<'_>, zoo: &mut ZooCfg, find
         ..Server::default()
     };
     zoo.servers = (1..).zip(endpoints).map(server).collect();
+    let is_doubted = findings.assumptions.iter().any(|note| note.kind == NoteKind::DoubtedConnect);
+    if !zoo.is_standalone && (endpoints.is_empty() || is_doubted) {
+        let count = if endpoints.is_empty() { UNKNOWN_SERVERS } else { endpoints.len() };
+        let guess = format!("The ZooKeeper ensemble is assumed to have a size of {count}; pass its zoo.cfg.");
+        findings.evidence.has_assumed_ensemble = true;
+        findings.evidence.guesses.push(guess);
+    }
+
     if zoo.servers.is_empty() {
         // Without `server.N` lines, a server runs standalone.
         let count = if zoo.is_standalone { 1 } else { UNKNOWN_SERVERS };

@@ -54,6 +54,18 @@ impl Stated<'_> {
         format!("If it applies, pass --set {fill}; if not, {}.", self.exclusion())
     }
 
+    /// Returns whether the line is in a property file that gives no broker an id. A start script completes such a
+    /// file, and may replace any of its values.
+    fn is_of_template(&self) -> bool {
+        let lines = || self.file.text.lines().map(str::trim);
+        let is_id = |line: &str| {
+            let id = line.strip_prefix("broker.id").or(line.strip_prefix("node.id"));
+            id.is_some_and(|id| id.trim_start_matches([' ', '=', ':']).parse::<u32>().is_ok())
+        };
+        let own = lines().nth(self.statement.line.saturating_sub(1)).unwrap_or_default();
+        own.starts_with(&format!("{}=", self.statement.setting.property())) && !lines().any(is_id)
+    }
+
     fn exclusion(&self) -> String {
         let place = if self.file.is_doubtful { self.file.file.to_owned() } else { self.place() };
         format!("--exclude {}", shell_word(&place))
@@ -79,13 +91,21 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
     for note in import.notes.iter().flatten() {
         if let NoteKind::Apart { last_line } = note.kind {
             let is_apart = |found: &Stated<'_>| (note.line..=last_line).contains(&found.statement.line);
-            stated.retain(|found| !is_apart(found) || normal(Path::new(found.file.file)) != normal(Path::new(&note.file)));
+            stated.retain(|found| {
+                !is_apart(found) || normal(Path::new(found.file.file)) != normal(Path::new(&note.file))
+            });
         }
     }
     apply_acks(import, &stated);
 
     let clusters: Vec<Scenario> = import.scenario.cluster_ids().map(|id| import.scenario.seen_from(id)).collect();
-    let explicit = explicit_places(&stated, &clusters);
+    let mut explicit = explicit_places(&stated, &clusters);
+    // A command may set a value without spelling it out, as `sed` does with a group.
+    for note in import.notes.iter().flatten() {
+        if let NoteKind::Final(setting) = note.kind {
+            explicit.entry(setting).or_insert_with(|| format!("{}:{}", note.file, note.line));
+        }
+    }
     for ((cluster, census), notes) in clusters.iter().zip(&mut import.censuses).zip(&import.notes) {
         for note in notes {
             if is_of_release(note) && excluded.contains(&normal(Path::new(&format!("{}:{}", note.file, note.line)))) {
@@ -379,8 +399,8 @@ fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut
         Hidden::BrokersMinIsr { value, has_version } => {
             return add_brokers_min_isr(unread, value, has_version, cluster, census);
         }
-        Hidden::One(setting) => vec![setting],
-        Hidden::Settings | Hidden::Defaults => Setting::OF_BROKERS.to_vec(),
+        Hidden::One(setting) | Hidden::Edited(Some(setting)) => vec![setting],
+        Hidden::Settings | Hidden::Defaults | Hidden::Edited(None) => Setting::OF_BROKERS.to_vec(),
     };
     for setting in settings {
         let Some(key) = key(setting, cluster, census) else { continue };
@@ -392,6 +412,9 @@ fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut
         let has_several_nodes = hidden == Hidden::One(setting) && crate::is_yaml(&note.file);
         let is_elsewhere = |found: &Stated<'_>| match found.statement.setting {
             Setting::TopicFactor => setting == Setting::DefaultFactor && found.has_topics,
+            _ if !note.file.ends_with(".properties") && found.is_of_template() => false,
+            // The line may be the one that a script replaces, or one in a branch that it does not take.
+            _ if matches!(hidden, Hidden::Edited(_)) || note.file.ends_with(".sh") => false,
             own if found.file.file == note.file => own == setting && has_several_nodes,
             // In other formats, the line may be a default that this one overrides.
             own => own == setting && found.file.file.ends_with(".properties"),

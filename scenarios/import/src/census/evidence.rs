@@ -71,6 +71,8 @@ pub(crate) struct Evidence {
     pub(crate) has_assumed_ids: bool,
     /// Whether the importer has added brokers that no file or flag asks for.
     pub(crate) has_assumed_brokers: bool,
+    /// Whether the number of ZooKeeper servers is a guess.
+    pub(crate) has_assumed_ensemble: bool,
     /// Whether the platform gives each broker the rack of the site in which it runs.
     pub(crate) has_automatic_racks: bool,
     /// Whether nothing keeps a scheduler from putting all voters into one site.
@@ -154,7 +156,7 @@ impl Evidence {
             Fact::Nodes => self.has_assumed_brokers,
             Fact::Sites if self.has_unspread_brokers => true,
             Fact::Sites => self.has_unnamed_sites || self.has_assumed_subnets || !self.unplaced_voters.is_empty(),
-            _ => self.platform == Platform::Msk,
+            _ => self.platform == Platform::Msk || self.has_assumed_ensemble,
         };
         for fact in [Fact::Nodes, Fact::Sites, Fact::Quorum] {
             let origin = match self.places.get(&fact) {

@@ -47,6 +47,10 @@ pub(crate) enum NoteKind {
     NotImported,
     /// The values from this line to `last_line` concern no cluster, or only the one that accounts for them. Not printed.
     Apart { last_line: usize },
+    /// A line gives a setting the value that a server starts with, after all commands have run. It is not printed.
+    Final(Setting),
+    /// A command that is not followed may change `zookeeper.connect`. It is not printed.
+    DoubtedConnect,
     /// A line decides facts, and could not be read.
     Unread(Hidden),
 }
@@ -58,6 +62,8 @@ pub(crate) enum Hidden {
     One(Setting),
     /// Any setting of the brokers.
     Settings,
+    /// One setting, or any, that a command may have changed, whatever other lines state about it.
+    Edited(Option<Setting>),
     /// The settings that a container's own variables do not set.
     Defaults,
     /// `min.insync.replicas`, which has this value of a broker if the cluster was created before Kafka 4.1, and

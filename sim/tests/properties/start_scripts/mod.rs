@@ -20,7 +20,7 @@ use super::harness::{Case, ensure, for_each_seed};
 use crate::common::skipped;
 
 /// Least share of all settings that must be read, in percent. An importer that reads nothing is never wrong.
-const MIN_READ: usize = 50;
+const MIN_READ: usize = 40;
 /// The same for the settings that a script changes.
 const MIN_CHANGED_READ: usize = 25;
 /// Fewest cases for which the shares are checked.

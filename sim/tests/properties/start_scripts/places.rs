@@ -8,6 +8,9 @@ use faultline_scenario::yaml::node::{self, Node};
 use super::script::{ENSEMBLE, ORIGINAL, Script, Setting};
 use crate::common::{errors, program, text, write};
 
+/// The start of the guess about the number of ZooKeeper servers.
+const ASSUMED_ENSEMBLE: &str = "The ZooKeeper ensemble is assumed";
+
 /// A place from which a script starts a broker.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Place {
@@ -65,7 +68,7 @@ ENTRYPOINT [\"start.sh\"]\n";
         ("compose.yaml", format!("services:\n{}", services.concat())),
         ("Dockerfile", dockerfile.to_owned()),
         ("base.properties", script.original.clone()),
-        ("start.sh", format!("#!/bin/bash\n{}", script.text("", "echo \"broker.id=$BROKER_ID\" >> $CONF"))),
+        ("start.sh", format!("#!/bin/bash\n{}", script.text("", "echo \"broker.id=10$BROKER_ID\" >> $CONF"))),
     ]
 }
 
@@ -73,7 +76,7 @@ fn manifest(script: &Script) -> String {
     let variables = script.environment.iter().map(|(name, value)| format!("{{name: {name}, value: '{value}'}}"));
     let variables = variables.collect::<Vec<_>>().join(", ");
     let original = textwrap::indent(&script.original, "    ");
-    let commands = textwrap::indent(&script.text("", "echo \"broker.id=${HOSTNAME##*-}\" >> $CONF"), "          ");
+    let commands = textwrap::indent(&script.text("", "echo \"broker.id=10${HOSTNAME##*-}\" >> $CONF"), "          ");
     format!(
         "apiVersion: v1
 kind: ConfigMap
@@ -138,7 +141,11 @@ impl Imported {
         let hides = |unread: &Node| {
             unread.get("facts").is_some_and(|facts| facts.items().iter().any(|it| it.scalar() == Some(setting.fact)))
         };
-        if self.unread().iter().any(hides) {
+        // No flag gives the size of an ensemble, so the import states its guess with the verdict instead.
+        let guesses = self.at(&["census", "guesses"]).map_or(&[][..], Node::items);
+        let is_guessed = setting.key == ENSEMBLE
+            && guesses.iter().filter_map(|guess| guess.text("text")).any(|text| text.starts_with(ASSUMED_ENSEMBLE));
+        if is_guessed || self.unread().iter().any(hides) {
             return Ok(Reading::Unread { worst: 0, best: setting.values.len() - 1 });
         }
 
