@@ -51,7 +51,8 @@ impl Reader<'_, '_> {
             mounts,
         };
         let build = built.map(|built| built.file.steps.clone()).unwrap_or_default();
-        Launch { build, main, is_whole, ..Launch::default() }
+        let has_known_image = built.is_some_and(|built| !built.has_own_base());
+        Launch { build, main, is_whole, has_known_image, ..Launch::default() }
     }
 
     /// Returns the words of `command` or `entrypoint`. Adds the host's variables in them to `supplied`.

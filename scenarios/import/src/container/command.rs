@@ -8,6 +8,8 @@ const SERVERS: &[&str] = &[
     "start-zookeeper",
     // Entry points of common images.
     "/etc/confluent/docker/run",
+    "/etc/confluent/docker/launch",
+    "/etc/kafka/docker/run",
     "start-kafka",
     "docker-entrypoint.sh start",
     "/run.sh",

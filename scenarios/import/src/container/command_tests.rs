@@ -86,6 +86,29 @@ fn only_exported_variables_reach_the_entry_point_of_an_image() {
 }
 
 #[test]
+fn a_variable_that_a_known_image_is_not_given_is_unset() {
+    let script = "if [ -n \"$MIN_ISR\" ]; then echo min.insync.replicas=$MIN_ISR >> /opt/server.properties; fi\n\
+                  kafka-server-start.sh /opt/server.properties";
+    for (base, environment, expected) in
+        [("debian", "{}", Some(1)), ("debian", "{MIN_ISR: 2}", Some(2)), ("own/kafka-broker", "{}", None)]
+    {
+        let dockerfile = format!("FROM {base}\nCOPY server.properties start.sh /opt/\nCMD /opt/start.sh\n");
+        let files = [("Dockerfile", &*dockerfile), ("start.sh", script), ("server.properties", BASE)];
+        let imported = read(&compose(&format!("build: .\nenvironment: {environment}")), &files);
+        let is_read = !has_remark(&imported, "unread: ");
+        assert_eq!(is_read.then(|| min_isr(&imported)[0]), expected, "{base} {environment}");
+    }
+}
+
+#[test]
+fn a_long_wait_leaves_the_settings_read() {
+    let service = "image: confluentinc/cp-kafka:7.3.2\nenvironment: {KAFKA_ZOOKEEPER_CONNECT: zk}\n\
+                   command: bash -c 'for i in {1..300}; do nc -z zk 2181 && break; sleep 1; done; /etc/confluent/docker/run'";
+    let imported = read(&compose(service), &[]);
+    assert!(!has_remark(&imported, "limit reached") && !has_remark(&imported, "unread"), "{:?}", imported.remarks());
+}
+
+#[test]
 fn compose_fills_in_a_command_before_its_shell_does() {
     let read = |value: &str| {
         let service = format!(
@@ -95,7 +118,17 @@ fn compose_fills_in_a_command_before_its_shell_does() {
         read(&compose(&service), &[("conf/a.properties", BASE)])
     };
     assert_eq!(min_isr(&read("$$N")), [2, 2]);
-    assert!(has_remark(&read("$N"), "`min.insync.replicas`"));
+    assert!(has_remark(&read("$N"), "`min.insync.replicas` is a placeholder"));
+}
+
+#[test]
+fn overrides_apply_to_a_file_that_only_the_image_has() {
+    for start in ["kafka-server-start.sh /etc/own.properties", "config/server.properties", ""] {
+        let service = format!(
+            "image: own/kafka:2.8.1\ncommand: {start} --override zookeeper.connect=zk --override min.insync.replicas=2"
+        );
+        assert_eq!(min_isr(&read(&compose(&service), &[])), [2, 2], "{start}");
+    }
 }
 
 #[test]

@@ -3,9 +3,12 @@
 //! A file that is read counts as imported, so a directory is not read as a whole. Only the files whose names occur in
 //! the commands, in the variables or in other such files are.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_shell::is_name_char;
 
 use super::launch::{Content, Mount};
+use crate::census::statements::Setting;
 use crate::compose::project::{normal, sibling_path};
 use crate::compose::variables::{Variables, fill};
 use crate::setup::shell::fits;
@@ -28,17 +31,25 @@ pub(super) struct Finder<'a> {
     variables: Variables,
     /// The paths that occur in the commands.
     names: BTreeSet<String>,
+    /// The variables that the commands expand, each with whether a command may compute it by other means than `=`.
+    expanded: BTreeMap<String, bool>,
 }
 
 impl<'a> Finder<'a> {
     pub(super) fn new(file: &'a str, read_file: Beside<'a>, variables: Variables) -> Self {
-        Self { file, read_file, variables, names: BTreeSet::new() }
+        Self { file, read_file, variables, names: BTreeSet::new(), expanded: BTreeMap::new() }
     }
 
     /// Notes the paths that occur in a text.
     pub(super) fn scan(&mut self, text: &str) {
         let is_of_path = |c: char| c.is_alphanumeric() || "/._-*".contains(c);
         for line in text.lines().filter(|line| !line.trim_start().starts_with('#')) {
+            let computes = ["read", "mapfile", "((", "let "].iter().any(|word| line.contains(word));
+            let is_variable = |word: &&str| word.contains(char::is_uppercase) && !word.contains(char::is_lowercase);
+            for name in line.split(|c| !is_name_char(c)).filter(is_variable) {
+                *self.expanded.entry(name.to_owned()).or_default() |= computes;
+            }
+
             // A variable may be a part of a name, and the script may set it again.
             for form in [line, &fill(line, &self.variables)] {
                 let words = form.split(|c| !is_of_path(c)).map(|word| word.trim_start_matches('-'));
@@ -65,6 +76,11 @@ impl<'a> Finder<'a> {
                 return;
             }
         }
+    }
+
+    /// Returns whether the commands mention a variable, and can only set it with an assignment.
+    pub(super) fn is_plain_variable(&self, name: &str) -> bool {
+        self.expanded.get(name) == Some(&false)
     }
 
     /// Returns whether a file's name occurs in the commands.
@@ -144,8 +160,19 @@ impl<'a> Finder<'a> {
         let ends = ends.filter(|end| path.starts_with(['/', '~', '$']) && end.contains('/'));
         let mut places = std::iter::once(path.as_str()).chain(ends).filter(|place| !paths::name(place).is_empty());
         let (place, text) = places.find_map(|place| Some((place, (self.read_file)(place)?)))?;
+        if is_wurstmeisters(place, &text) {
+            return None;
+        }
         Some(Text::standing(&text, &Origin::new(&normal(&sibling_path(self.file, place)), 1)))
     }
+}
+
+/// Returns whether a file is a copy of the entry point of `wurstmeister/kafka`, which many projects build themselves.
+/// It writes each `KAFKA_` variable to the broker's file, and is left to the image unless it has settings of its own.
+fn is_wurstmeisters(path: &str, text: &str) -> bool {
+    paths::name(path) == "start-kafka.sh"
+        && ["$(env)", "kafka_name=", "${!env_var}"].iter().all(|part| text.contains(part))
+        && !Setting::OF_BROKERS.iter().any(|setting| text.replace('_', ".").to_lowercase().contains(setting.property()))
 }
 
 /// Returns whether a file of this name may be a script, or may hold a server's settings.

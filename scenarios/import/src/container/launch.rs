@@ -12,6 +12,8 @@ pub(crate) struct Launch {
     pub(crate) main: Process,
     /// Whether `main` is the whole command, so that no unknown entry point runs before it.
     pub(crate) is_whole: bool,
+    /// Whether the image's own variables are known, from its Dockerfile or because it is a well-known one.
+    pub(crate) has_known_image: bool,
     /// Name and text of a property file that the user has passed for the one in the image.
     pub(crate) given_file: Option<(String, String)>,
     /// Names and texts of the scripts that the user has passed for those in the image.

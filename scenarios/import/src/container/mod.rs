@@ -335,6 +335,10 @@ fn set_id_from_ordinal(container: &Container, ordinal: usize, source: &mut Sourc
             && (is_replaced || has_placeholder(&property.value) || is_word(&property.value))
     };
 
+    if source.option("broker.id").or(source.option("node.id")).is_none() && container.has_unread_command() {
+        source.set("broker.id", "${HOSTNAME##*-}");
+    }
+
     // The id may be offset from the ordinal, which the list of voters then shows.
     let pod = format!("{}-{ordinal}", container.name);
     let voters = source.option("controller.quorum.voters").map_or("", |voters| &voters.value);
@@ -342,7 +346,8 @@ fn set_id_from_ordinal(container: &Container, ordinal: usize, source: &mut Sourc
     let listed = voters.find(|(_, address)| address.split(['.', ':']).next() == Some(&pod));
     let own = listed.and_then(|(id, _)| id.parse().ok()).unwrap_or(ordinal);
     for id in source.properties.iter_mut().filter(is_id) {
-        id.value = own.to_string();
+        id.value =
+            run::number_in_pod(&id.value, &pod).filter(|_| has_placeholder(&id.value)).unwrap_or(own).to_string();
     }
 }
 

@@ -13,9 +13,12 @@ use super::{Container, Mounted, Replicas, command, programs};
 use crate::census::statements::Setting;
 use crate::properties::Property;
 use crate::properties::source::{Source, has_placeholder};
-use crate::remarks::findings::Hidden;
+use crate::remarks::findings::{Hidden, RACKS};
 use crate::setup::{self, Text, paths, start};
 use crate::{Beside, Findings, ImportError, Kind, Note, NoteKind, Place, kind_of_options};
+
+/// Maximum number of pods of a StatefulSet whose commands run with their own name.
+const MAX_PODS: usize = 100;
 
 /// The effect of a container's commands on one of its replicas.
 #[derive(Clone, Default)]
@@ -45,15 +48,18 @@ impl Container {
             return;
         }
 
+        Rc::make_mut(&mut self.launch).has_known_image |= !self.image.is_own();
         let launch = Rc::clone(&self.launch);
         let runner = Runner::new(&launch, &self.file, self.line, self.release(), read_file);
-        let pods = match self.replicas {
-            Replicas::Ordinals { count: 1.., .. } => {
-                Vec::from_iter(self.replicas.names(&self.name).into_iter().map(Some))
-            }
-            _ => vec![None],
-        };
-        self.outcomes = pods.iter().map(|pod| self.outcome(runner.run(pod.as_deref()), pod.as_deref())).collect();
+        let mut pods = Vec::new();
+        if let Replicas::Ordinals { .. } = self.replicas {
+            pods.extend(self.replicas.names(&self.name).into_iter().take(MAX_PODS).map(Some));
+        }
+        // One run with an unknown name stands for the other replicas.
+        if pods.is_empty() || pods.len() < self.replicas.count() {
+            pods.push(None);
+        }
+        self.outcomes = pods.iter().map(|pod| self.outcome(&runner, pod.as_deref())).collect();
         self.apply(0);
     }
 
@@ -65,7 +71,7 @@ impl Container {
     }
 
     fn apply(&mut self, index: usize) {
-        let Some(outcome) = self.outcomes.get(index) else { return };
+        let Some(outcome) = self.outcomes.get(index).or(self.outcomes.last()) else { return };
         self.environment.clone_from(outcome.environment.as_ref().unwrap_or(&self.launch.main.environment));
         if let Some((kind, source)) = outcome.file.clone() {
             let line = self.mounted.as_ref().map_or(self.line, |mounted| mounted.line);
@@ -83,7 +89,8 @@ impl Container {
             || (is_suggested || self.image.program().is_empty()) && !only_runs_tools && !self.is_kafka_companion()
     }
 
-    fn outcome(&self, run: Run, pod: Option<&str>) -> Outcome {
+    fn outcome(&self, runner: &Runner<'_>, pod: Option<&str>) -> Outcome {
+        let run = runner.run(pod);
         let mut findings = Findings { assumptions: run.remarks.clone(), ..Findings::default() };
         let mut outcome = Outcome { environment: self.exported(&run), ..Outcome::default() };
 
@@ -99,7 +106,7 @@ impl Container {
             let kind = if broker.is_some() { Kind::Broker } else { Kind::Ensemble };
             outcome.starts = Some(kind);
             self.read_file(kind, &started.text, &mut outcome, &mut findings);
-            if outcome.file.is_none() && self.launch.given_file.is_none() {
+            if outcome.file.is_none() && self.launch.given_file.is_none() && is_understood(&findings.assumptions) {
                 self.report_missing_file(&started.path, run.existing.contains(&started.path), &mut findings);
             }
         } else {
@@ -107,20 +114,30 @@ impl Container {
             let is_read = |(path, text): &&(String, Text)| {
                 is_of_zookeeper(path, text) == is_zookeeper && self.image.reads(path, &outcome.argv)
             };
-            if let Some((_, text)) = run.changed.iter().rfind(is_read) {
-                let kind = if is_zookeeper { Kind::Ensemble } else { Kind::Broker };
-                self.read_file(kind, text, &mut outcome, &mut findings);
-            }
+            let text = run.changed.iter().rfind(is_read).map_or(&run.unnamed, |(_, text)| text);
+            let kind = if is_zookeeper { Kind::Ensemble } else { Kind::Broker };
+            self.read_file(kind, text, &mut outcome, &mut findings);
+            self.read_arguments(&mut outcome, &mut findings);
+        }
+
+        // The variables may still override the lines of a file in the image.
+        if outcome.starts.is_none() {
+            findings.assumptions.retain(|note| !matches!(note.kind, NoteKind::Final(_)));
         }
 
         // A script that was not understood may turn the variables into properties, as most images' scripts do.
-        let is_understood = !findings.assumptions.iter().any(|note| note.kind == NoteKind::Unread(Hidden::Settings));
+        let is_understood = is_understood(&findings.assumptions);
         let is_final = outcome.starts.is_some() && (self.launch.is_whole || !self.image.is_own()) && is_understood;
         let is_shared = self.image.is_apache_kafka() && outcome.starts.is_none();
         let merged = self.mounted.as_ref().map_or(self.image.is_own(), |mounted| mounted.merges);
         outcome.merges = !is_final && (merged || is_shared || self.image.merges());
         if is_understood {
             self.report_conflicts(&outcome, is_final, &mut findings);
+        } else if runner.mentions("broker.rack")
+            && outcome.file.as_ref().map_or(&outcome.written, |(_, source)| source).option("broker.rack").is_none()
+        {
+            let place = Place { file: &self.file, line: self.line };
+            findings.unread(place, RACKS, "a command that is not followed may set `broker.rack`");
         }
 
         for source in outcome.file.iter_mut().map(|(_, source)| source).chain([&mut outcome.written]) {
@@ -162,6 +179,24 @@ impl Container {
             outcome.shipped = Some(start::take_shipped(&mut source, self.release().as_ref()));
         }
         outcome.written = source;
+    }
+
+    /// Adds the `--override`s that an entry point passes on, or that come with a file that was not found.
+    fn read_arguments(&self, outcome: &mut Outcome, findings: &mut Findings) {
+        let options = outcome.argv.windows(2).filter(|pair| pair[0] == "--override");
+        let options = options.filter_map(|pair| pair[1].split_once('='));
+        for (key, value) in options {
+            outcome.written.elsewhere.insert(key.to_owned(), self.file.clone());
+            outcome.written.properties.push(Property { line: self.line, key: key.to_owned(), value: value.to_owned() });
+        }
+
+        if let [program, arguments @ ..] = &outcome.argv[..]
+            && program.contains("-server-start")
+            && let Some(path) = arguments.iter().find(|word| !word.starts_with('-'))
+            && self.launch.given_file.is_none()
+        {
+            self.report_missing_file(path, false, findings);
+        }
     }
 
     /// Reports that the server starts with a file that is not known, although the user has supplied it.
@@ -232,6 +267,11 @@ impl Container {
         }
     }
 
+    /// Returns whether a command that is not followed may change any setting, and so may also set the id.
+    pub(super) fn has_unread_command(&self) -> bool {
+        !is_understood(&self.outcome.notes)
+    }
+
     /// Returns whether the commands give the first two replicas different ids.
     pub(super) fn numbers_its_pods(&self) -> bool {
         let id = |index| {
@@ -243,7 +283,8 @@ impl Container {
 
     /// Reports what the commands of the replicas have left open.
     pub(super) fn report_commands(&self, findings: &mut Findings) {
-        let is_of_brokers = |note: &Note| matches!(note.kind, NoteKind::Unread(Hidden::One(_) | Hidden::Settings));
+        let is_of_brokers =
+            |note: &Note| matches!(note.kind, NoteKind::Unread(Hidden::One(_) | Hidden::Settings | Hidden::Edited(_)));
         for outcome in self.outcomes.iter() {
             findings.errors.extend(outcome.errors.iter().cloned());
             for note in outcome.notes.iter().filter(|note| self.is_broker() || !is_of_brokers(note)) {
@@ -253,6 +294,11 @@ impl Container {
             }
         }
     }
+}
+
+/// Returns whether no command leaves all deciding settings unread.
+fn is_understood(notes: &[Note]) -> bool {
+    !notes.iter().any(|note| matches!(note.kind, NoteKind::Unread(Hidden::Settings | Hidden::Edited(None))))
 }
 
 fn is_deciding(key: &str) -> bool {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use super::files::Finder;
-use super::launch::{Content, Launch, Mount, Process, Step, joined};
+use super::launch::{Content, Launch, Mount, Process, Step, Word, joined};
 use crate::compose::variables::{self, fill};
 use crate::properties::release::Named;
 use crate::setup::start::{self, Handover, Variable};
@@ -22,8 +22,15 @@ const ENTRY_POINTS: &[&str] = &[
     "docker-entrypoint.sh",
     "/run.sh",
 ];
+/// Steps of Confluent's entry point that a command may call by itself. They write the variables to the server's file
+/// and wait for ZooKeeper, and so count as empty scripts.
+const PREPARATIONS: &[&str] = &["/etc/confluent/docker/configure", "/etc/confluent/docker/ensure"];
 /// Words in the names of other programs that may start a server.
 const LAUNCHERS: &[&str] = &["/", ".sh", "kafka", "zk", "zoo", "start", "run", "launch", "entry", "supervisor", "java"];
+/// Parts of the names of variables that the shell, a base image or the platform may set. An id may also have been
+/// forgotten by the interpreter.
+const OF_SYSTEM: &[&str] =
+    &["HOME", "PATH", "DIR", "USER", "JAVA", "VERSION", "LANG", "BASH", "RANDOM", "SERVICE_", "_PORT", "_ID", "UID"];
 /// Programs that only run their arguments.
 const WRAPPERS: &[&str] = &["tini", "dumb-init", "__cacert_entrypoint.sh"];
 
@@ -36,6 +43,8 @@ pub(super) struct Run {
     pub(super) started: Vec<Stored>,
     /// The files that the commands have changed, with the latest last.
     pub(super) changed: Files,
+    /// The doubts about the files that no command has named.
+    pub(super) unnamed: Text,
     /// The paths of all files that are known to exist.
     pub(super) existing: Vec<String>,
     /// The variables with which the container's own command started.
@@ -91,8 +100,8 @@ impl<'a> Runner<'a> {
         finder.follow(&mounts);
 
         let origin = Origin::new(file, line);
-        let mut runner =
-            Self { launch, origin, release, finder, image: Vec::new(), built: Vec::new(), build_remarks: Vec::new() };
+        let image = PREPARATIONS.iter().map(|path| ((*path).to_owned(), Text::written("#!/bin/sh", &origin))).collect();
+        let mut runner = Self { launch, origin, release, finder, image, built: Vec::new(), build_remarks: Vec::new() };
         runner.build();
         runner
     }
@@ -118,6 +127,11 @@ impl<'a> Runner<'a> {
                 Step::Run(_) => {}
             }
         }
+    }
+
+    /// Returns whether a command or one of its scripts mentions a property.
+    pub(super) fn mentions(&self, key: &str) -> bool {
+        self.finder.is_named(key)
     }
 
     /// Runs one replica. `pod` is its name, if that is known in advance.
@@ -219,12 +233,20 @@ impl<'a> Runner<'a> {
             start::place(&mut machines, path, text.clone());
         }
 
-        let scripts = first.iter().map(|(script, origin)| start::Process::Script((*script).to_owned(), origin.clone()));
-        let processes = Vec::from_iter(scripts.chain(command(process, files)));
         let environment = self.environment(process, pod);
+        let scripts = first.iter().map(|(script, origin)| start::Process::Script((*script).to_owned(), origin.clone()));
+        let processes = Vec::from_iter(scripts.chain(command(process, files, &environment)));
+        let is_unset = |name: &str| {
+            let is_declared = |own: &Variable| own.name == name || own.value.contains(&format!("${{{name}}}"));
+            self.launch.has_known_image
+                && self.finder.is_plain_variable(name)
+                && !OF_SYSTEM.iter().any(|part| name.contains(part))
+                && !environment.iter().any(is_declared)
+        };
         let launch = start::Launch {
             environment: &environment,
             has_unknown_variables: process.has_unknown_variables,
+            is_unset: &is_unset,
             dir: &process.dir,
             is_entry_point,
         };
@@ -233,7 +255,16 @@ impl<'a> Runner<'a> {
         let mut changed = start::written(&machines);
         let existing = changed.iter().map(|(path, _)| path.clone()).collect();
         changed.retain(|file| !files.contains(file));
-        Run { started: start::started(&machines), changed, existing, environment, handover, remarks: machines.remarks }
+        let unnamed = start::unnamed(&machines);
+        Run {
+            started: start::started(&machines),
+            changed,
+            unnamed,
+            existing,
+            environment,
+            handover,
+            remarks: machines.remarks,
+        }
     }
 
     /// Returns the variables of a process, with the values that the platform supplies.
@@ -283,6 +314,21 @@ impl Volumes {
     }
 }
 
+/// Returns the number that a shell in `pod` makes of an expression such as `$((${HOSTNAME##*-} + 1))`.
+pub(super) fn number_in_pod(expression: &str, pod: &str) -> Option<usize> {
+    const READER: &str = "/entrypoint.sh";
+    let launch = start::Launch {
+        environment: &[Variable { name: "HOSTNAME".to_owned(), value: pod.to_owned(), origin: Origin::default() }],
+        has_unknown_variables: true,
+        is_unset: &|_| false,
+        dir: "",
+        is_entry_point: &|program| program == READER,
+    };
+    let script = start::Process::Script(format!("{READER} {expression}"), Origin::default());
+    let handover = start::run(&mut Machines::new(&[], &|_| None), &launch, &[script])?;
+    handover.argv.get(1)?.parse().ok()
+}
+
 fn replace(files: &mut Files, path: String, text: Text) {
     files.retain(|(other, _)| *other != path);
     files.push((path, text));
@@ -310,7 +356,7 @@ fn is_program(path: &str, program: &str) -> bool {
 }
 
 /// Returns a process's command for the interpreter, or `None` if the image's default runs.
-fn command(process: &Process, files: &Files) -> Option<start::Process> {
+fn command(process: &Process, files: &Files, environment: &[Variable]) -> Option<start::Process> {
     let mut words = &process.words[..];
     if WRAPPERS.contains(&paths::name(&words.first()?.text)) {
         let options = words[1..].iter().take_while(|word| word.text.starts_with('-')).count();
@@ -328,9 +374,22 @@ fn command(process: &Process, files: &Files) -> Option<start::Process> {
 
     // Findings point at the longest word, which is the script if there is one.
     let origin = words.iter().max_by_key(|word| word.text.len())?.origin.clone();
-    let mut argv = Vec::from_iter(words.iter().map(|word| word.text.clone()));
+    // Kubernetes has put the placeholders of `$(POD_NAME)` and the like into the words, and no shell fills them in.
+    let is_supplied = |variable: &&Variable| {
+        process.pod_names.contains(&variable.name) || process.supplied.iter().any(|(name, _)| *name == variable.name)
+    };
+    let complete = |text: String, own: &Variable| text.replace(&format!("${{{}}}", own.name), &own.value);
+    let filled = |word: &Word| environment.iter().filter(is_supplied).fold(word.text.clone(), complete);
+    let mut argv = Vec::from_iter(words.iter().map(filled));
     if let Some((path, _)) = files.iter().rfind(|(path, _)| !argv[0].contains('/') && is_program(path, &argv[0])) {
         argv[0].clone_from(path);
+    }
+
+    // These are the arguments of an entry point that only the image knows.
+    if argv[0].starts_with('-') {
+        argv.insert(0, "/entrypoint.sh".to_owned());
+    } else if argv[0].contains(".properties") {
+        argv.insert(0, "kafka-server-start.sh".to_owned());
     }
     Some(start::Process::Argv(argv, origin))
 }

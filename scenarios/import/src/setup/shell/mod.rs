@@ -28,6 +28,8 @@ use faultline_shell::{Interpreter, Jump, Limit, MAX_ITERATIONS, State, Status, U
 
 /// Maximum depth of function calls, nested scripts and command substitutions.
 const MAX_DEPTH: usize = 12;
+/// The end of the remark on a list that is too long.
+const LONG_LIST: &str = "elements of a list or loop are followed";
 /// Subcommands with which a script is assumed to be called in order to set up a cluster.
 const VERBS: &[&str] = &["install", "setup", "deploy", "configure", "init", "create", "all", "up", "start"];
 
@@ -180,10 +182,9 @@ impl Interpreter for Shell<'_, '_> {
 
     fn report(&mut self, limit: Limit<'_>) {
         match limit {
-            Limit::Items(max_items) => self.machines.limit(
-                &self.origin,
-                format_args!("only the first {max_items} elements of a list or loop are followed"),
-            ),
+            Limit::Items(max_items) => {
+                self.machines.limit(&self.origin, format_args!("only the first {max_items} {LONG_LIST}"))
+            }
             limit => self.machines.limit(&self.origin, limit),
         }
     }
@@ -232,6 +233,18 @@ impl Interpreter for Shell<'_, '_> {
             Node::Background(node) => {
                 self.in_subshell(|shell| shell.run(node));
                 Some(true)
+            }
+            // The further attempts of a loop that only waits change nothing, so its length is no limit.
+            Node::For { body, .. } if ungrouped(body).iter().any(|node| first_word(node) == "sleep") => {
+                let texts = |shell: &Self| Vec::from_iter(shell.machines.files.iter().map(|file| file.text.clone()));
+                let (before, count) = (texts(self), self.machines.remarks.len());
+                let status = run::node(self, node);
+                if texts(self) == before {
+                    let added = self.machines.remarks.split_off(count);
+                    let others = added.into_iter().filter(|note| !note.text.contains(LONG_LIST));
+                    self.machines.remarks.extend(others);
+                }
+                status
             }
             _ => run::node(self, node),
         }
