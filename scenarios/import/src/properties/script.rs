@@ -35,6 +35,10 @@ pub(crate) fn source(file: &str, text: &str, findings: &mut Findings) -> Source 
     }
     if all.lines.is_empty() {
         all = written(&machines);
+        // A started file that is too unknown to be recognised still has overrides and doubts.
+        for server in start::started(&machines) {
+            all.append(server.text);
+        }
     }
     setup::report_findings(&machines, std::iter::empty(), findings);
     Source { file: file.to_owned(), ..setup::source(&all, findings) }

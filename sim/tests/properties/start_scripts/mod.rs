@@ -187,3 +187,21 @@ fn harmless_lines_leave_every_setting_read() {
         check_all(&script, &truth, &case.directory, is_fully_read).map(drop)
     });
 }
+
+/// Few seeds reach these forms, which once lost an edit without a remark.
+#[test]
+fn an_edit_through_a_link_or_before_a_loop_over_lines_is_not_lost() {
+    let Some(absent) = prepare() else { return };
+    let edits = [
+        "ln -s $CONF {root}/tmp/link\necho zookeeper.connect=zk1:2181 >> {root}/tmp/link",
+        "sed -i '0,/connect=.*/s//connect=zk1:2181/' $CONF\n\
+         while read -r LINE; do echo \"$LINE\"; done < $CONF > {root}/tmp/lines\nmv {root}/tmp/lines $CONF\n\
+         echo num.io.threads=4 >> $CONF",
+    ];
+    for_each_seed("lost-edits", 0..edits.len() as u64, |case| {
+        let (mut script, _) = generate(case, &absent, |generator| generator.harmless());
+        script.steps = vec![edits[case.seed as usize].to_owned()];
+        let truth = truth::run(&script).expect("the script starts a valid broker");
+        check_all(&script, &truth, &case.directory, is_true_or_unread).map(drop)
+    });
+}

@@ -356,6 +356,9 @@ impl Shell<'_, '_> {
             let may_be_file = !to.ends_with(['/', '.', ':']) && self.machines.below(&other, &target).is_empty();
             if is_directory && may_be_file && other == self.host && !paths::is_in_installation(&format!("{name}/")) {
                 self.write(to, text.clone(), false);
+                if program == "ln" {
+                    self.machines.links.push((other.clone(), [path.clone(), target.clone()]));
+                }
             }
             files.push((if is_directory { paths::name(&path).to_owned() } else { String::new() }, text));
         } else if files.is_empty() && other == self.host && (from.contains('*') || !paths::name(&path).contains('.')) {
