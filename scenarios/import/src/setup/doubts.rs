@@ -215,12 +215,12 @@ pub(super) fn report(text: &Text, findings: &mut Findings) {
         };
 
         if keys.is_superset(&settings()) {
-            unread(Hidden::Settings, "any setting");
+            unread(Hidden::Edited(None), "any setting");
             keys.retain(|key| LAYOUT.contains(key));
         }
         for key in keys {
             match Setting::OF_BROKERS.into_iter().find(|setting| setting.property() == key) {
-                Some(setting) => unread(Hidden::One(setting), &format!("`{key}`")),
+                Some(setting) => unread(Hidden::Edited(Some(setting)), &format!("`{key}`")),
                 None if key == RACK => unread(RACKS, "`broker.rack`"),
                 None if key == SERVERS => unread(Hidden::SERVERS, "the list of servers"),
                 None => unread(Hidden::SERVERS, &format!("`{key}`")),

@@ -38,6 +38,7 @@ use crate::census::statements::Setting;
 use crate::compose::project;
 use crate::properties::listeners::Known;
 use crate::properties::source::{Source, has_placeholder};
+use crate::remarks::findings::Hidden;
 use crate::supervisor::systemd;
 pub(super) use machines::{Machines, Stored};
 pub(super) use pattern::{Dialect, Pattern, Skipped};
@@ -110,6 +111,11 @@ pub(super) fn read(
                 }
             };
             sources.extend(machines.running(kind).iter().map(of));
+        }
+        // Otherwise a file that the script has only copied and then changed would stand for the broker's.
+        if machines.running(Kind::Broker).is_empty() && machines.started.iter().any(|file| file.kind().is_none()) {
+            let problem = "the file with which this script starts a server cannot be worked out";
+            found.unread(Place { file, line: 1 }, Hidden::Edited(None), problem);
         }
         taken.extend(machines.taken.iter().cloned());
         (kafka, zookeeper) = (machines.kafka.clone(), zookeeper.or(machines.zookeeper));

@@ -30,8 +30,8 @@ fn check(expected: &str, edits: &str) {
         let (unread, value) = outcome(&format!("{HEAD}{edit}\nkafka-server-start.sh $F"), Kind::Broker);
         let has = |hidden| unread.iter().any(|(_, own)| *own == hidden);
         let found = match value {
-            _ if has(Hidden::Settings) => "all".to_owned(),
-            _ if has(Hidden::One(Setting::MinIsr)) => "unread".to_owned(),
+            _ if has(Hidden::Edited(None)) => "all".to_owned(),
+            _ if has(Hidden::Edited(Some(Setting::MinIsr))) => "unread".to_owned(),
             Some(value) if has_placeholder(&value) => "unread".to_owned(),
             Some(value) if unread.is_empty() => value,
             Some(value) => format!("{value}, others unread"),
@@ -150,6 +150,7 @@ fn an_edit_of_unknown_extent_leaves_all_settings_unread() {
         env | while IFS== read k v; do echo "$k=$v"; done >> $F
         sed -i "s/^$KEY=.*/$KEY=3/" $F
         eval "$EXTRA"
+        sed -i -n '/a/!p' $F; while read L; do case $L in x) ;; *) echo $L;; esac; done < $F > /tmp/a; mv /tmp/a $F
         . /opt/overrides.sh
         /opt/tune
         curl -s config | bash

@@ -48,7 +48,7 @@ spec:
 
 fn with_units(units: &[File<'_>]) -> ImportedCluster {
     let files = Files { brokers: &[("server.properties", BROKER)], ..Files::default() };
-    clusters_with_units(&files, units, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1
+    clusters_with_units(&files, units, &[], &|_| None, &Answers::default()).unwrap().clusters.remove(0).1
 }
 
 #[test]

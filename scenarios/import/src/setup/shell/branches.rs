@@ -144,7 +144,7 @@ fn compare_servers(machines: &mut Machines<'_>, other: &Machines<'_>, site: &Sit
     for (index, own) in machines.started.iter_mut().enumerate() {
         let same_file = || other.started.iter().find(|it| (&it.host, &it.path) == (&own.host, &own.path));
         let counterpart = if has_as_many { other.started.get(index) } else { same_file() };
-        if let Some(counterpart) = counterpart.filter(|it| it.kind() == own.kind()) {
+        if let Some(counterpart) = counterpart.filter(|it| it.kind().is_none() || it.kind() == own.kind()) {
             own.text.doubt_differences(&counterpart.text, &site.origin, site.what);
         }
     }

@@ -421,9 +421,12 @@ impl Shell<'_, '_> {
     /// Runs `read` or `mapfile` on the command's own input, or on the rest of the enclosing command's.
     fn read_into(&mut self, command: &str, arguments: &[String], input: Option<Text>) -> Status {
         let is_own = input.is_some();
+        // One run takes the known lines of a doubtful text, and another takes none of them for granted.
+        let is_doubtful = input.as_ref().or(self.input.as_ref()).is_some_and(|text| !text.open_keys().is_empty());
+        let is_trusted = !is_doubtful || !self.departs("the input of this `read`", arguments);
         let mut own = input.filter(|input| is_known(&input.plain()));
         let text = if is_own { own.as_mut() } else { self.input.as_mut() };
-        let Some(text) = text.filter(|text| !text.has_gap && text.open_keys().is_empty()) else {
+        let Some(text) = text.filter(|text| !text.has_gap && is_trusted) else {
             builtin::read(self, command, arguments, None);
             // An answer to a prompt, or a line of an unknown file, may be there or not.
             if self.departs("the input of this `read`", arguments) {
