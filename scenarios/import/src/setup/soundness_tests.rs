@@ -130,6 +130,7 @@ fn an_edit_that_names_its_key_leaves_only_that_unread() {
         ln -s $F /tmp/link.txt; echo $K=3 >> /tmp/link.txt
         echo $K=3 >> /srv/backup/old/server.properties
         set_property $K 3
+        sed -i -n '/a/!p' $F; while read L; do case $L in x) ;; *) echo $L;; esac; done < $F > /tmp/a; mv /tmp/a $F
         perl -pi -e 's/replicas=2/replicas=4/' $F; echo $K=3 >> $F; sed -i '$d' $F
         "#,
     );
@@ -150,7 +151,6 @@ fn an_edit_of_unknown_extent_leaves_all_settings_unread() {
         env | while IFS== read k v; do echo "$k=$v"; done >> $F
         sed -i "s/^$KEY=.*/$KEY=3/" $F
         eval "$EXTRA"
-        sed -i -n '/a/!p' $F; while read L; do case $L in x) ;; *) echo $L;; esac; done < $F > /tmp/a; mv /tmp/a $F
         . /opt/overrides.sh
         /opt/tune
         curl -s config | bash
