@@ -415,7 +415,7 @@ fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut
             _ if !note.file.ends_with(".properties") && found.is_of_template() => false,
             // The line may be the one that a script replaces, or one in a branch that it does not take.
             _ if matches!(hidden, Hidden::Edited(_)) || note.file.ends_with(".sh") => false,
-            own if found.file.file == note.file => own == setting && has_several_nodes,
+            own if found.file.file == note.file => own == setting && has_several_nodes && found.statement.is_assignment,
             // In other formats, the line may be a default that this one overrides.
             own => own == setting && found.file.file.ends_with(".properties"),
         };
