@@ -58,6 +58,7 @@ mod topics;
 
 pub use self::assemble::several::{File, Files, Imported, clusters, into_scenario, live_cluster};
 pub use self::census::evidence::Import;
+pub use self::census::factor::{drop_settled_factor, replaced_default_factor};
 pub use self::census::statements::extreme_value;
 pub use self::input::answers::{Answers, AnyKafka, Sites, Version, parse_start_up};
 pub use self::input::describe::FILE_MARK;

@@ -67,14 +67,14 @@ fn a_single_site_leads_with_its_weakness_and_the_fix_for_that() {
 fn a_single_site_is_said_to_survive_a_host_only_after_the_runs() {
     let dir = test_dir();
     write_nodes(dir.path(), "k", &[""; 3], SOUND);
-    for (flags, opening, survives) in [
-        ("", "the cluster survives the loss of any broker or host", json!(true)),
-        ("--goal-only", "the analysis finds no broker or host that the cluster cannot spare (not", Value::Null),
-    ] {
+    for (flags, basis, survives) in
+        [("", "", json!(true)), ("--goal-only", " (by analysis, not simulated)", Value::Null)]
+    {
         let lines = parse_lines(&audit(dir.path(), &format!("--cluster k --format json {flags}"), 1));
         let summary = line(&lines, "audit").unwrap();
         let first = summary["first_line"].as_str().unwrap();
-        assert!(first.starts_with(&format!("GOAL MISSED  {opening}")) && first.contains(SITE), "{first}");
+        let opening = format!("the cluster survives the loss of any broker or host{basis}, but not of its only site");
+        assert!(first.starts_with(&format!("GOAL MISSED  {opening}")), "{first}");
         assert_eq!(line(&lines, "host_loss").unwrap()["survives"], survives);
 
         assert_eq!((&summary["goal_met"], &summary["goal"]["survive"]), (&json!(false), &json!(["site-lost"])));

@@ -1,6 +1,7 @@
 //! `sim audit` names the causes, and its recommendation works when it is applied to the user's files.
 
 mod applications;
+mod assumptions;
 mod cross_check;
 mod findings;
 mod fixes;

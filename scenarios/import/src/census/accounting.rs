@@ -97,6 +97,7 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
         }
     }
     apply_acks(import, &stated);
+    super::evidence::guess_shared_sites(import);
 
     let clusters: Vec<Scenario> = import.scenario.cluster_ids().map(|id| import.scenario.seen_from(id)).collect();
     let mut explicit = explicit_places(&stated, &clusters);
@@ -284,7 +285,11 @@ fn apply_acks(import: &mut Import, stated: &[Stated<'_>]) {
     let all = stated.iter().filter(|found| found.statement.setting == Setting::Acks && is_of_application(found.file));
     let known = all.clone().filter_map(|found| Some((Acks::parse(found.statement.value.as_deref()?).ok()?, found)));
     let weakest = known.filter(|(_, found)| !found.file.is_doubtful).min_by_key(|(acks, _)| *acks);
-    let origin = clients::settle_acks(import, weakest.map(|(acks, found)| (acks, found.place())));
+    let mut unread = import.censuses.iter().flat_map(|census| &census.unread);
+    let of_program = unread.find(|unread| unread.worst.contains_key(ACKS)).map(|unread| unread.place.clone());
+    let mut weak = all.clone().filter(|found| matches!(found.statement.value.as_deref(), Some("0" | "1")));
+    let doubted = of_program.or_else(|| weak.next().map(Stated::place));
+    let origin = clients::settle_acks(import, weakest.map(|(acks, found)| (acks, found.place())), doubted);
     for census in &mut import.censuses {
         census.origins.insert(Fact::Acks, origin.clone());
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_scenario::census::{Census, Fact, MigrationSettings, Origin, Platform, REPLICATION_FACTOR};
+use faultline_scenario::census::{Census, Fact, MigrationSettings, Origin, Platform};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
 use faultline_types::id::{BrokerId, HostId};
@@ -114,6 +114,9 @@ impl Evidence {
             }
         }
 
+        for (fact, (file, line)) in &source.counts {
+            self.add_place(*fact, Place { file, line: *line });
+        }
         self.add_place(
             Fact::Nodes,
             source.place(if source.option("node.id").is_some() { "node.id" } else { "broker.id" }),
@@ -241,9 +244,7 @@ impl Evidence {
         }
 
         if workload.named_topics.is_empty() && answers.replication_factor.is_none() {
-            let sentence =
-                "Topics are assumed to have the brokers' defaults; pass the output of `kafka-topics --describe`.";
-            census.guess_until(sentence.to_owned(), [REPLICATION_FACTOR.to_owned()]);
+            super::factor::guess(scenario, census);
         }
     }
 
@@ -276,6 +277,33 @@ impl Evidence {
             let voters = first_few(&Vec::from_iter(self.unplaced_voters.iter().map(placed)));
             let sentence = format!("The voters' sites are assumed ({voters}); give each with --set site.HOST=SITE.");
             census.guess_until(sentence, site_keys(scenario, &self.unplaced_voters));
+        }
+    }
+}
+
+/// Adds the guess that both ends of a mirror are in one site, if no rack says so.
+pub(super) fn guess_shared_sites(import: &mut Import) {
+    let all = &import.scenario;
+    for mirror in &all.mirrors {
+        let ends = [mirror.from, mirror.to].map(|id| all.seen_from(id));
+        let brokers = || ends.iter().flat_map(|end| &end.cluster.kafka.brokers);
+        let sites = BTreeSet::from_iter(brokers().map(|broker| all.topology.site_name_of(broker.host)));
+        if sites.len() > 1 || brokers().any(|broker| broker.config.rack.is_some()) {
+            continue;
+        }
+
+        // A mirror in the other direction then has the same sentence.
+        let mut names = ends.each_ref().map(|end| &end.cluster_name);
+        names.sort();
+        let [one, other] = names;
+        let sentence = format!(
+            "The clusters {one} and {other} are assumed to share one site, so neither stands in for the other; give \
+             each host's with --set site.HOST=SITE."
+        );
+        for id in [mirror.from, mirror.to] {
+            let hosts = Vec::from_iter(brokers().map(|broker| broker.host));
+            let keys = site_keys(all, &hosts);
+            import.censuses[usize::from(id.0)].guess_until(sentence.clone(), keys);
         }
     }
 }

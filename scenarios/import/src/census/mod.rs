@@ -2,10 +2,14 @@
 //!
 //! - [`evidence`] collects facts and guesses about the servers while a cluster is assembled.
 //! - [`statements`] scans any text for deciding settings, and [`source_code`] does so for programs.
+//!   `outputs` recognises the lines of a script that only parse a command's output.
+//! - [`factor`] has the guess about the replication factor of topics that no file describes.
 //! - [`accounting`] compares those statements with the import, and records the values that the import lacks.
 
 pub(crate) mod accounting;
 pub(crate) mod evidence;
+pub(crate) mod factor;
+mod outputs;
 pub(crate) mod source_code;
 pub(crate) mod statements;
 #[cfg(test)]

@@ -169,6 +169,10 @@ pub(crate) fn scan(text: &str) -> Vec<Statement> {
                 continue;
             }
 
+            if is_of_topic && literal.is_none() && super::outputs::is_only_kept(written, text) {
+                continue;
+            }
+
             let is_assignment =
                 ["", "export", "name", "variable"].contains(&before.trim_matches(|c: char| !c.is_alphanumeric()));
             // In `s/NAME=1/NAME=3/`, the last value is the one that is written.

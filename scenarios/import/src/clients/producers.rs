@@ -37,8 +37,9 @@ pub(super) fn apply(scenario: &mut Scenario, settings: &Settings<'_>, findings: 
 }
 
 /// Applies the weakest `acks` that any file states, with its place, and returns the origin of the producers' `acks`. The
-/// files may belong to different applications, and their order must not hide one that can lose records.
-pub(crate) fn settle_acks(import: &mut Import, weakest: Option<(Acks, String)>) -> Origin {
+/// files may belong to different applications, and their order must not hide one that can lose records. `doubted` is
+/// the place of a weak `acks` that may not be in use.
+pub(crate) fn settle_acks(import: &mut Import, weakest: Option<(Acks, String)>, doubted: Option<String>) -> Origin {
     let implied = import.censuses[0].origins.get(&Fact::Acks).cloned();
     let has_transactions = import.scenario.workload.has_transactions();
     let producers = &mut import.scenario.workload.producers;
@@ -72,8 +73,14 @@ pub(crate) fn settle_acks(import: &mut Import, weakest: Option<(Acks, String)>) 
     let is_default_unknown =
         import.scenario.cluster.kafka.version == FIXED && !import.scenario.cluster.kafka.is_kraft();
     let older = if is_default_unknown { " (before Kafka 3.0, the default is 1)" } else { "" };
-    let sentence =
-        format!("Producers use acks={acks}, since no client file sets it{older}; pass one that does, or --set acks=N.");
+    let sentence = match doubted.filter(|_| model.config.acks == Acks::All) {
+        Some(place) => {
+            format!("Producers are assumed to use acks=all, but {place} seems to use less; if so, pass --set acks=N.")
+        }
+        None => format!(
+            "Producers use acks={acks}, since no client file sets it{older}; pass one that does, or --set acks=N."
+        ),
+    };
     import.remarks.push(Remark::of_guess(&sentence));
     import.censuses[0].guess_until(sentence, [ACKS.to_owned()]);
     Origin::Assumed

@@ -344,7 +344,7 @@ impl<'a> File<'a> {
     }
 
     fn report_misplaced(&self, line: &Line<'_>, flow: Flow<'_>, reader: Reader, findings: &mut Findings) {
-        let key = line.key;
+        let mut key = line.key;
         let place = self.source.place(line.key);
         let keys = flow.keys(&line.option, reader);
         let mut right = format!("`{}`", keys.last().map_or("", String::as_str));
@@ -362,7 +362,12 @@ impl<'a> File<'a> {
             };
         }
         if super::connectors::is_flow(self.source) {
-            right = right.replace(&format!("{flow}."), "");
+            // A connector's own configuration has no prefixes, and cannot configure its workers.
+            key = key.strip_prefix(&format!("{flow}.")).unwrap_or(key);
+            right = match reader {
+                Reader::Worker => "it in the configuration of the Connect workers".to_owned(),
+                _ => right.replace(&format!("{flow}."), ""),
+            };
         }
         if !line.reaches_auxiliary_part() {
             return findings.warn(place, format!("no effect: MirrorMaker ignores `{key}`; write {right}"));
@@ -378,7 +383,7 @@ impl<'a> File<'a> {
             };
             findings.warn(place, format!("no effect on {flow}: `{key}` reaches only {reached}; write {right}"));
         } else if reader != Reader::Worker || !self.simulated.contains(&line.option) {
-            findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, "", []);
+            findings.applied(place, Err(OptionError::NotModelled(line.key.to_owned())), line.key, "", []);
         }
     }
 

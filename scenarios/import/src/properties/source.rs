@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_scenario::census::{MigrationSettings, Platform};
+use faultline_scenario::census::{Fact, MigrationSettings, Platform};
 use faultline_scenario::supervisor::Timers;
 use faultline_types::zk::release::ZooKeeperRelease;
 
@@ -32,6 +32,8 @@ pub(crate) struct Source {
     pub(crate) caps_min_isr: bool,
     /// Whether the deployment fixes the number of processes, so that this source must not be duplicated.
     pub(crate) is_counted: bool,
+    /// The file and line of the numbers of brokers and of voters, if the deployment states them apart from properties.
+    pub(crate) counts: BTreeMap<Fact, (String, usize)>,
     /// Whether a running broker has reported it, so that no other broker may be assumed.
     pub(crate) is_live: bool,
     pub(crate) platform: Platform,
@@ -107,6 +109,7 @@ impl Source {
             server_sites: Vec::new(),
             caps_min_isr: false,
             is_counted: false,
+            counts: BTreeMap::new(),
             is_live: false,
             platform: Platform::default(),
             is_colocated: false,

@@ -19,6 +19,7 @@ use faultline_scenario::units::show_span;
 use self::RemarkKind::{Detail, Notice};
 use super::{Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt, Note, NoteKind, escape_controls};
 use crate::assemble::scenario::{BROKER_START_UP, MAX_PARTITIONS};
+use crate::census::factor::CHANGE_FACTOR;
 
 /// Properties that normally differ between brokers.
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
@@ -229,8 +230,8 @@ impl ImportedCluster {
     fn single_replicas(&self) -> Option<String> {
         let is_default = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
         let is_default = is_default && placement::default(&self.cluster.kafka, placement::DEFAULT).is_none();
-        let text = "topics have one replica, from `default.replication.factor` (change with --replication-factor)";
-        if is_default && self.cluster.kafka.brokers.len() > 1 { Some(text.to_owned()) } else { None }
+        let text = format!("topics have one replica, from `default.replication.factor` {CHANGE_FACTOR}");
+        if is_default && self.cluster.kafka.brokers.len() > 1 { Some(text) } else { None }
     }
 
     fn raised_replication_factor(&self) -> Option<String> {
@@ -240,9 +241,7 @@ impl ImportedCluster {
         if !is_raised {
             return None;
         }
-        Some(format!(
-            "topics have {factor} replicas, to match `min.insync.replicas` (change with --replication-factor)"
-        ))
+        Some(format!("topics have {factor} replicas, to match `min.insync.replicas` {CHANGE_FACTOR}"))
     }
 
     fn start_up(&self) -> Option<String> {

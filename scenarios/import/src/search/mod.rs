@@ -4,11 +4,12 @@
 //! that lies directly in it, or else for the only one below it.
 //!
 //! `kustomization` finds the files that a kustomization refers to, and `topics` assigns `KafkaTopic` resources to
-//! deployments. `mirrors` joins the deployments that a mirror connects.
+//! deployments. `mirrors` joins the deployments that a mirror connects, and `scripts` tells whose a script is.
 
 mod deployments;
 mod kustomization;
 mod mirrors;
+mod scripts;
 mod topics;
 mod tree;
 
@@ -30,6 +31,7 @@ use crate::compose::project::DEFAULTS;
 use crate::input::detect::is_application;
 use crate::input::storage::NO_CLUSTER;
 use crate::remarks::summary;
+use crate::terraform::embedded;
 use crate::{Remark, Storage};
 
 /// Most deployments that a message lists.
@@ -122,8 +124,12 @@ impl Selection {
             crate::escape_controls(&storage.command(&arguments(deployment, found, tree, dir))).into_owned()
         };
         let mut deployed = tree.entries.iter().filter(|entry| is_deployed(&entry.path, dir));
-        let foreign = deployed.find_map(|entry| Some(format!("{}:{}", entry.path.display(), entry.foreign_cluster()?)));
-        if let Some(place) = foreign.as_ref().filter(|_| found.is_empty() && named.len() == 1) {
+        let foreign = deployed
+            .find_map(|entry| Some((format!("{}:{}", entry.path.display(), entry.foreign_cluster()?), entry.class)));
+        if let Some((place, class)) = foreign.as_ref().filter(|_| found.is_empty() && named.len() == 1) {
+            if *class == Class::Terraform {
+                return Err(format!("{place}: {}; {}", embedded::PROBLEM, embedded::REMEDY));
+            }
             return Err(format!("{place}: {FOREIGN}; pass its manifests, or read it with --bootstrap-server"));
         }
         let mut paths = match chosen {
@@ -174,7 +180,7 @@ impl Selection {
             }
             let main = chosen.paths[0].display();
             // Next to such a declaration, the files that can be read are often those for a developer's machine.
-            if let Some(place) = foreign.filter(|_| !chosen.paths.iter().any(is_named)) {
+            if let Some((place, _)) = foreign.filter(|_| !chosen.paths.iter().any(is_named)) {
                 let own = storage.command(&chosen.paths);
                 let remedy = format!("Read it with --bootstrap-server; for the cluster in {main}, use `{own}`.");
                 self.unread.push(Unread::new(place, FOREIGN, remedy).hiding(Fact::ALL));
@@ -356,7 +362,7 @@ fn is_of_other(entry: &Entry, other: &Deployment, own: &Deployment) -> bool {
         let is_of_application = entry.class == Class::Source || is_application(&entry.text);
         other.class == Class::Compose && own.class != Class::Compose && is_of_application
     };
-    other.has(&entry.path) || is_inside && !is_shared()
+    other.has(&entry.path) || is_inside && !is_shared() || scripts::is_of_other(entry, other, own)
 }
 
 /// Returns whether a file says anything about topics or producers that could miss a goal.

@@ -161,7 +161,7 @@ impl Entry {
     /// CloudFormation, or Strimzi in Terraform.
     pub(super) fn foreign_cluster(&self) -> Option<usize> {
         let mark = match self.class {
-            Class::Terraform if self.text.contains("kafka.strimzi.io") => "kind=\"kafka\"",
+            Class::Terraform => return crate::terraform::embedded::strimzi_line(&self.text),
             Class::Other if !self.name().ends_with(".hcl") && self.text.to_lowercase().contains("msk") => {
                 "numberofbrokernodes"
             }

@@ -2,9 +2,11 @@
 //!
 //! [`msk`] is the entry point, and builds clusters from the evaluated resources. [`modules`] loads local modules, and
 //! [`show`] restates the output of `terraform show -json` in HCL. [`dependencies`] follows what cannot be evaluated.
-//! [`owner`] matches topics to clusters, and [`topics`] reads those of `.tf` files.
+//! [`owner`] matches topics to clusters, and [`topics`] reads those of `.tf` files. [`embedded`] finds Strimzi's
+//! clusters, which are not read.
 
 mod dependencies;
+pub(crate) mod embedded;
 mod modules;
 pub(crate) mod msk;
 pub(crate) mod owner;

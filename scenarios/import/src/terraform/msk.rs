@@ -12,7 +12,7 @@ use super::modules::{self, Modules, directory};
 use super::owner::{Identity, Owner};
 use super::show::UNKNOWN;
 use super::topics::{self, Topic};
-use super::{CLUSTER, CONFIGURATION, File, Instance, Module};
+use super::{CLUSTER, CONFIGURATION, File, Instance, Module, embedded};
 use crate::assemble::managed::{self, Member, Server};
 use crate::assemble::separate::Group;
 use crate::assemble::several;
@@ -82,6 +82,12 @@ pub(crate) fn read(
     topics::distribute(reader.topics, &mut reader.groups, findings);
 
     if reader.groups.is_empty() && findings.errors.is_empty() {
+        let mut all = files.iter().chain(modules.values().flatten());
+        if let Some((file, line)) = all.find_map(|file| Some((&file.name, embedded::strimzi_line(&file.text)?))) {
+            findings.error(Place { file, line }, format!("{}; {}", embedded::PROBLEM, embedded::REMEDY));
+            return Vec::new();
+        }
+
         let message =
             format!("expected a `resource \"{CLUSTER}\"`, here or in a local module; for a remote module, {READ_LIVE}");
         findings.error(Place { file: first, line: 1 }, message);

@@ -28,8 +28,11 @@ impl Report {
 
         let marks = self.marks();
         if let Some((result, site)) = cluster.host_result().zip(cluster.only_site()) {
-            let site = cluster.effect(site);
-            return (verdict, cluster.labelled(&format!("{result}. The goal is missed because {site}{marks}")));
+            let effect = cluster.effect(site);
+            // The short form has no room for a guess about the racks.
+            let short = cluster.survival_in_one_site().filter(|_| effect == site.effect);
+            let text = short.unwrap_or_else(|| format!("{result}. The goal is missed because {effect}"));
+            return (verdict, cluster.labelled(&(text + &marks)));
         }
 
         // Only the runs show that a cluster meets the goal, and one that relies on a mirror has a smaller one.

@@ -115,11 +115,13 @@ impl Report {
             return harm;
         }
 
-        let mut text = match self.stage {
-            Stage::Analysed => "the analysis finds no broker or host that the cluster cannot spare (not simulated)",
-            Stage::Simulated | Stage::Complete => "the cluster survives the loss of any broker or host",
-        }
-        .to_owned();
+        self.survival("")
+    }
+
+    /// Returns the clause for a cluster that survives the loss of a host. `limit` names what it does not survive.
+    fn survival(&self, limit: &str) -> String {
+        let basis = if self.stage == Stage::Analysed { " (by analysis, not simulated)" } else { "" };
+        let mut text = format!("the cluster survives the loss of any broker or host{basis}{limit}");
         if self.has_guesses() {
             text += ", if the assumptions below hold";
         }
@@ -157,6 +159,12 @@ impl Cluster {
     /// Returns the result of that audit, as a clause.
     pub(super) fn host_result(&self) -> Option<String> {
         Some(self.hosts.as_ref()?.result())
+    }
+
+    /// Returns both results in one clause, if the only site is all that the cluster cannot lose.
+    pub(super) fn survival_in_one_site(&self) -> Option<String> {
+        let hosts = self.hosts.as_ref().filter(|hosts| !hosts.is_undecided() && hosts.harm().is_none())?;
+        Some(hosts.survival(", but not of its only site"))
     }
 
     /// Returns the JSON line of that audit.

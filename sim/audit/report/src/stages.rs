@@ -32,8 +32,10 @@ impl Report {
 
     /// Like [`Self::analyse`], for the goal alone and a scenario whose racks are grouped into sites already.
     pub(super) fn of_grouped(input: Input, request: &Request) -> Result<Self, String> {
-        let Input { title, scenario, censuses, remarks } = input;
+        let Input { title, scenario, censuses, mut remarks } = input;
         let mut clusters = subjects::analyse(&scenario, censuses, request)?;
+        // The analysis may have replaced an unknown factor with the most favourable one.
+        faultline_import::drop_settled_factor(&mut remarks, clusters.iter().map(|cluster| &cluster.subject.census));
         let is_withheld = |clusters: &[Cluster]| clusters.iter().any(|cluster| !cluster.unread.is_empty());
         let mut replication = match &request.traffic {
             Some(traffic) if !is_withheld(&clusters) => {

@@ -9,7 +9,7 @@ use faultline_audit_core::failure::Kind;
 use faultline_audit_core::subject::Subject;
 use faultline_audit_core::unread::extreme;
 use faultline_scenario::Scenario;
-use faultline_scenario::census::{self, ACKS, Census, Fact, Unread};
+use faultline_scenario::census::{self, ACKS, Census, Fact, Origin, REPLICATION_FACTOR, Unread};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::Properties;
 
@@ -38,6 +38,10 @@ pub(super) fn resolve(
     goal: &Goal,
     analyse: Analyse<'_>,
 ) -> Result<(Analysed, Vec<Unread>), String> {
+    if let Some(unread) = raised_factor(scenario, &census) {
+        // It is the first question, since the other settings matter only for topics that accept writes.
+        census.unread.insert(0, unread);
+    }
     if !has_assumed_weak_acks(scenario, &census) {
         return bound(scenario, census, goal, analyse);
     }
@@ -56,6 +60,39 @@ pub(super) fn resolve(
     unread.worst.insert(ACKS.to_owned(), "1".to_owned());
     census.add_unread(unread);
     bound(scenario, census, goal, analyse)
+}
+
+/// Returns the question for the topics' replication factor, if the import has raised it to the minimum ISR. That is
+/// only the lowest with which they accept writes, so it is no evidence against the real topics.
+fn raised_factor(scenario: &Scenario, census: &Census) -> Option<Unread> {
+    let default = faultline_import::replaced_default_factor(scenario, census)?;
+    // A line that may give the factor asks the same question, and more precisely.
+    if census.unread.iter().any(|unread| unread.best.contains_key(REPLICATION_FACTOR)) {
+        return None;
+    }
+
+    let brokers = &scenario.cluster.kafka.brokers;
+    let min_isr = brokers.iter().map(|broker| broker.config.min_insync_replicas).max()?;
+    let mut problem = "the topics' replication factor is unknown".to_owned();
+    if min_isr > default {
+        let copies = if default == 1 { "one copy".to_owned() } else { format!("{default} copies") };
+        problem += &format!(
+            ". With the brokers' defaults (default.replication.factor={default}, min.insync.replicas={min_isr}), a \
+             topic rejects every acks=all write before Kafka 3.7, and has {copies} from then on"
+        );
+    }
+    let place = match census.origins.get(&Fact::MinIsr) {
+        Some(Origin::Read(place)) if !place.starts_with("--") => place,
+        _ => "the brokers",
+    };
+    let remedy = "Pass the topics' factor with --replication-factor N, or the output of `kafka-topics --describe`.";
+    let mut unread = Unread::new(place, problem, remedy);
+
+    // Two sites need the minimum ISR in each.
+    let best = (2 * min_isr as usize).max(3).min(brokers.len());
+    unread.best.insert(REPLICATION_FACTOR.to_owned(), best.to_string());
+    unread.worst.insert(REPLICATION_FACTOR.to_owned(), scenario.workload.replication_factor.to_string());
+    Some(unread)
 }
 
 /// Returns whether the producers' `acks` is a guess of the import.

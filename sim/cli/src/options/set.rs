@@ -260,6 +260,9 @@ impl ClusterArgs {
         let before = scenario.clone();
         let subject = Subject { scenario: &mut scenario, censuses, remarks };
         self.apply_overrides(&before, subject, &[], is_experiment, &Wording::USUAL, invocation)?;
+        if !censuses.is_empty() {
+            faultline_import::drop_settled_factor(remarks, &*censuses);
+        }
         Ok(scenario)
     }
 

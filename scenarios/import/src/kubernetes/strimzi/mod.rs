@@ -164,6 +164,7 @@ fn resource(
             let machine = format!("{name}-{}-{id}", pool.name);
             let mut source = managed::node(place, machine, site, release.clone(), options.clone());
             source.platform = Platform::Strimzi;
+            source.counts = node_pools::counts(&pools, zookeeper.map(|spec| (*file, spec)));
             source.is_ephemeral = pool.is_ephemeral();
             source.timers = Some(timers.clone());
             source.migration.metadata_version = metadata_version.map(str::to_owned);

@@ -1,7 +1,8 @@
 //! Strimzi's node pools: their roles, node ids, log directories and pod templates.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_scenario::census::Fact;
 use faultline_scenario::yaml::node::Node;
 
 use crate::input::describe::Document;
@@ -125,6 +126,16 @@ impl<'a> Pool<'a> {
         let metadata = metadata.map(|index| ("metadata.log.dir", paths[index].clone()));
         [("log.dirs", paths.join(","))].into_iter().chain(metadata).collect()
     }
+}
+
+/// Returns the file and line of `replicas` for the first pool of brokers, and for the voters. `zookeeper` is the
+/// ensemble's section with its file.
+pub(super) fn counts(pools: &[Pool<'_>], zookeeper: Option<(&str, &Node)>) -> BTreeMap<Fact, (String, usize)> {
+    let place = |(file, spec): (&str, &Node)| (file.to_owned(), spec.get("replicas").unwrap_or(spec).at.line);
+    let brokers = pools.iter().find(|pool| pool.is_broker).map(|pool| place((pool.place.file, pool.spec)));
+    let controllers = pools.iter().find(|pool| pool.is_controller).map(|pool| place((pool.place.file, pool.spec)));
+    let all = [(Fact::Nodes, brokers), (Fact::Quorum, zookeeper.map(place).or(controllers))];
+    all.into_iter().filter_map(|(fact, place)| Some((fact, place?))).collect()
 }
 
 /// Reads the `storage` of a pool or an ensemble, and returns its JBOD volumes.
