@@ -1,5 +1,6 @@
 //! `sim import` on deployments: the topology that it builds, and what it reports.
 
+mod boundaries;
 mod census;
 mod charts;
 mod ineffective;

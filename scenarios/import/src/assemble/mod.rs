@@ -8,6 +8,7 @@
 //! - [`scenario`] adds the default workload and faults.
 
 pub(crate) mod apart;
+mod boundaries;
 mod ensemble;
 pub(crate) mod kraft;
 #[cfg(test)]

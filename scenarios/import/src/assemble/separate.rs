@@ -1,8 +1,9 @@
 //! Groups processes into clusters when the files describe several, as replication set-ups do.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::{kraft, voters};
+use super::{boundaries, kraft, voters};
 use crate::Findings;
 use crate::properties::address::{Endpoint, is_local, is_same, normal, split_host};
 use crate::properties::brokers::{CLIENT_PORT, read_connect};
@@ -38,15 +39,51 @@ impl DisjointSets {
 /// Maximum number of brokers to test for being the only link between two clusters.
 const MAX_SUSPECTS: usize = 8;
 
-/// Groups brokers and ZooKeeper servers by cluster, as [`connected`] does. If a single broker lists the servers of two
-/// clusters, it is skipped and the clusters stay separate. This happens with a container that is used only for its
-/// tools.
+/// Groups brokers and ZooKeeper servers by cluster: by their quorum, and then by their chroot.
 pub(crate) fn clusters(
-    brokers: Vec<Source>,
-    ensemble: Vec<Source>,
+    mut brokers: Vec<Source>,
+    mut ensemble: Vec<Source>,
     are_several: bool,
     findings: &mut Findings,
 ) -> Vec<Group> {
+    boundaries::detach_standalone(&mut ensemble, findings);
+    skip_brokers_of_several_ensembles(&mut brokers, &ensemble, findings);
+    let groups = by_quorum(brokers, ensemble, are_several, findings);
+    groups.into_iter().flat_map(|group| boundaries::split_chroots(group, are_several, findings)).collect()
+}
+
+/// Removes the brokers that list servers of different ensembles, if each of those has `server.N` lines and brokers that
+/// list no other.
+fn skip_brokers_of_several_ensembles(brokers: &mut Vec<Source>, ensemble: &[Source], findings: &mut Findings) {
+    let mut sets = DisjointSets((0..ensemble.len()).collect());
+    for a in 0..ensemble.len() {
+        for b in (0..ensemble.len()).filter(|b| *b != a && lists_server(&ensemble[a], &ensemble[*b])) {
+            sets.join(a, b);
+        }
+    }
+
+    let ensembles = |broker: &Source| -> BTreeSet<usize> {
+        let servers = bootstrap_endpoints(broker).into_iter().flat_map(|endpoint| servers_at(&endpoint, ensemble));
+        servers.filter(|server| listed(&ensemble[*server]).next().is_some()).map(|server| sets.0[server]).collect()
+    };
+    let all = Vec::from_iter(brokers.iter().map(ensembles));
+    let in_use = BTreeSet::from_iter(all.iter().filter(|own| own.len() == 1).flatten().copied());
+    let mut are_odd = all.iter().map(|own| own.len() > 1 && own.is_subset(&in_use));
+    for odd in brokers.extract_if(.., |_| are_odd.next() == Some(true)) {
+        report_skipped(&odd, findings);
+    }
+}
+
+fn report_skipped(broker: &Source, findings: &mut Findings) {
+    let keys = ["zookeeper.connect", "controller.quorum.voters", "controller.quorum.bootstrap.servers"];
+    let key = keys.into_iter().find(|key| broker.option(key).is_some()).unwrap_or_default();
+    let name = broker.machine.as_ref().unwrap_or(&broker.file);
+    findings.not_imported(broker.place(key), format_args!("`{name}`: its `{key}` lists servers of different clusters"));
+}
+
+/// Groups brokers and ZooKeeper servers as [`connected`] does. If a single broker lists the servers of two clusters, it
+/// is skipped and the clusters stay separate. This happens with a container that is used only for its tools.
+fn by_quorum(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool, findings: &mut Findings) -> Vec<Group> {
     let lists: Vec<Vec<Endpoint>> = brokers.iter().map(bootstrap_endpoints).collect();
     let is_odd =
         |index: &usize| lists[*index].len() > 1 && lists.iter().filter(|list| **list == lists[*index]).count() == 1;
@@ -67,13 +104,7 @@ pub(crate) fn clusters(
         let odd = others.remove(suspect);
         let apart = connected(others, ensemble.clone(), are_several);
         if apart.len() > groups.len() && !apart.iter().any(has_clash) {
-            let keys = ["zookeeper.connect", "controller.quorum.voters", "controller.quorum.bootstrap.servers"];
-            let key = keys.into_iter().find(|key| odd.option(key).is_some()).unwrap_or_default();
-            let name = odd.machine.as_ref().unwrap_or(&odd.file);
-            findings.not_imported(
-                odd.place(key),
-                format_args!("`{name}`: its `{key}` lists servers of different clusters"),
-            );
+            report_skipped(&odd, findings);
             return apart;
         }
     }
@@ -214,7 +245,7 @@ fn servers_at(endpoint: &Endpoint, ensemble: &[Source]) -> Vec<usize> {
     if named.is_empty() { all(&is_service) } else { named }
 }
 
-fn is_machine(server: &Source, host: &str) -> bool {
+pub(super) fn is_machine(server: &Source, host: &str) -> bool {
     server.machine.as_deref().is_some_and(|machine| is_same(&normal(machine), host))
 }
 

@@ -454,7 +454,9 @@ impl<'a> Reader<'a, '_> {
         let servers = |text: &str| -> Vec<String> { text.split(',').map(|server| server.trim().to_owned()).collect() };
         let behind = |name: &str| words.iter().position(|word| word.contains(name)).and_then(|at| words.get(at + 1));
         if let Some(path) = behind("connect-mirror-maker") {
-            let (name, text) = self.inside(layers, path)?;
+            let dir = container.launch.main.dir.trim_end_matches('/');
+            let in_dir = || self.inside(layers, &project::normal(&format!("{dir}/{path}")));
+            let (name, text) = self.inside(layers, path).or_else(in_dir)?;
             let source = Source::read(&name, &text, &mut Findings::default());
             return (kind_as_written(&name, &text) == Some(Kind::MirrorMaker)).then_some(Replicator::Found(source));
         }

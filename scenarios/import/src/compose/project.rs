@@ -7,6 +7,7 @@ use faultline_scenario::yaml::node::{self, Node, Value};
 
 use crate::assemble::several::File;
 use crate::input::describe::Lines;
+use crate::input::quoted;
 use crate::remarks::findings::Hidden;
 use crate::{Beside, Findings, Place};
 
@@ -110,6 +111,8 @@ impl Project {
         let before = self.length;
         self.lines.0.push((name.to_owned(), before));
         self.length += text.lines().count() + 1;
+        let repaired = quoted::indented(text);
+        let text = repaired.as_deref().unwrap_or(text);
         match node::documents(&format!("{}{text}", "\n".repeat(before))) {
             Ok(nodes) => {
                 let parts = nodes.into_iter().map(|node| Part { path: normal(path), node, runs });

@@ -48,6 +48,24 @@ pub(crate) fn runs_tool(command: &str) -> bool {
     TOOLS.iter().any(|tool| command.contains(tool))
 }
 
+/// Whether the command ends with one of Kafka's tools, and nothing before that could have started a server.
+pub(super) fn runs_only_tool(command: &str) -> bool {
+    let command = command.replace("\\\n", " ").replace("&&", ";").replace(">&", ">");
+    let programs = Vec::from_iter(command.split([';', '\n']).filter_map(program));
+    let Some((last, before)) = programs.split_last() else { return false };
+    let may_start = |program: &&str| (program.contains('/') || program.ends_with(".sh")) && !runs_tool(program);
+    runs_tool(last) && !command.contains('&') && !before.iter().any(may_start)
+}
+
+/// Returns the program of a statement, after any shell, its options and assignments.
+fn program(statement: &str) -> Option<&str> {
+    let is_prefix = |word: &str| {
+        let name = word.rsplit('/').next().unwrap_or(word);
+        matches!(name, "" | "sh" | "bash" | "exec" | "env") || word.starts_with('-') || word.contains('=')
+    };
+    statement.split_whitespace().map(|word| word.trim_matches(['"', '\''])).find(|word| !is_prefix(word))
+}
+
 /// Whether the command is just an interactive shell.
 pub(super) fn is_shell(command: &str) -> bool {
     matches!(command.trim().trim_start_matches("/bin/"), "bash" | "sh")

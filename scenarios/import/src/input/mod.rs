@@ -12,6 +12,7 @@ pub(crate) mod describe;
 pub(crate) mod detect;
 pub(crate) mod directories;
 pub(crate) mod placeholders;
+pub(crate) mod quoted;
 pub(crate) mod sorted;
 pub(crate) mod storage;
 pub(crate) mod variants;

@@ -242,6 +242,12 @@ impl<'a> File<'a> {
         let mut filtered = config.clone();
         if has_placeholder(value) {
             findings.unread(place, UNKNOWN_SELECTION, format!("`{key}` is a placeholder; runs use its default"));
+        } else if option.starts_with("groups") && has_dangling_quantifier(value) {
+            // `DefaultGroupFilter` throws, which stops `MirrorCheckpointConnector`. Records are still mirrored.
+            let no_group = if option == "groups" { "" } else { ".*" };
+            findings.applied(place, config.set(&option, no_group), key, value, []);
+            let problem = format!("`{key}` is not a valid regular expression, so no group's offsets are mirrored");
+            findings.warn(place, format!("{problem}; the pattern for all names is `.*`"));
         } else if filtered.set(&option, value).is_err() {
             findings.unread(
                 place,
@@ -399,4 +405,10 @@ impl<'a> File<'a> {
         let unknown = Err(OptionError::NotModelled(line.key.to_owned()));
         findings.applied(place, unknown, line.key, line.value, names.iter().map(String::as_str));
     }
+}
+
+/// Whether a pattern in a list starts with a quantifier, as the glob `*` does. `java.util.regex.Pattern` rejects it.
+fn has_dangling_quantifier(patterns: &str) -> bool {
+    // Within brackets or after a backslash, these characters may be literal.
+    !patterns.contains(['[', '\\']) && patterns.split(',').any(|pattern| pattern.trim().starts_with(['*', '+', '?']))
 }

@@ -404,7 +404,7 @@ impl<'a> Search<'a> {
             // An override has settings for brokers, but no images to run them.
             let has_images = ["image:", "build:", "extends:"].iter().any(|key| text.contains(key));
             let is_valid = self.try_import(&mut project).is_some();
-            if (is_default || has_images) && (is_valid || runs_brokers(&file.text))
+            if (is_default || has_images) && (is_valid || self.has_brokers(file, &project))
                 || is_valid && text.contains("include:")
             {
                 projects.push(project);
@@ -424,6 +424,18 @@ impl<'a> Search<'a> {
                 .filter(|file| (is_default || is_alone) && file.dir() == project.home && !project.has(&file.path));
             self.add_with_variants(project.clone(), overlays.collect());
         }
+    }
+
+    /// Returns whether a Compose project that fails to import has brokers. It is a deployment then, so that its errors
+    /// are reported and its property files do not take its place.
+    fn has_brokers(&self, file: &Entry, project: &Deployment) -> bool {
+        let is_used = |own: &Entry| {
+            let Ok(path) = own.path.strip_prefix(file.dir()) else { return project.has(&own.path) };
+            let mount = format!("./{}:", path.display());
+            let mut lines = file.text.lines().filter(|line| !line.trim_start().starts_with('#'));
+            project.has(&own.path) || lines.any(|line| line.contains(&mount))
+        };
+        runs_brokers(&file.text) || self.tree.of(Class::Broker).any(is_used)
     }
 
     fn manifests(&mut self) {

@@ -10,7 +10,7 @@ use crate::census::source_code;
 use crate::container::programs;
 use crate::input::detect::is_earlier_import;
 use crate::input::storage::{HEAD, Storage};
-use crate::input::{describe, detect};
+use crate::input::{describe, detect, quoted};
 use crate::kubernetes::helm::{self, release};
 use crate::kubernetes::strimzi::node_pools;
 use crate::kubernetes::{self, confluent, pods, strimzi};
@@ -373,13 +373,18 @@ fn of_yaml(path: &str, text: &str) -> Class {
         return Class::Topics;
     }
     let Ok(documents) = node::documents(text) else {
+        if let Some(repaired) = quoted::indented(text) {
+            return of_yaml(path, &repaired);
+        }
+
         // The import of such a file explains what is wrong with it.
         let has_kind = |kind: &str| text.lines().any(|line| line.trim_end().strip_prefix("kind: ") == Some(kind));
+        let has_services = text.lines().any(|line| line.trim_end() == "services:");
         return match () {
             () if has_kind("Kafka") || has_kind("StatefulSet") && runs_brokers(text) => Class::Servers,
             () if detect::is_rendered_json(text) && (text.contains("\"Kafka") || runs_brokers(text)) => Class::Servers,
             () if has_kind("KafkaNodePool") => Class::Support,
-            () if text.lines().any(|line| line.trim_end() == "services:") && runs_brokers(text) => Class::Compose,
+            () if has_services && (runs_brokers(text) || text.contains(".properties")) => Class::Compose,
             () => Class::Other,
         };
     };
@@ -400,6 +405,7 @@ fn of_yaml(path: &str, text: &str) -> Class {
         || has(&pods::is_scheduled) && is_of_kafka
         || has(&confluent::is_quorum)
         || has(&mirror_maker::strimzi::is_its)
+        || has(&mirror_maker::connectors::is_resource)
         || has(&kubernetes::is_workload) && images(text).any(|image| image.contains("zookeeper"))
         || has_kind("ConfigMap")
             && (runs_brokers(text)

@@ -95,7 +95,8 @@ impl Problem {
             Self::NoQuorum | Self::StoppedServer | Self::ZooKeeperConnect | Self::VoterList => {
                 matches!(fact, Fact::Sites | Fact::Quorum)
             }
-            _ => !matches!(fact, Fact::Quorum | Fact::UncleanElection),
+            // The analysis is that of one cluster, which its mirrors do not change.
+            _ => !matches!(fact, Fact::Quorum | Fact::UncleanElection | Fact::Mirrored),
         }
     }
 
