@@ -119,6 +119,25 @@ fn series_of_objects_code_fences_and_flow_style_are_read() {
 }
 
 #[test]
+fn comments_and_loose_syntax_lose_no_key() {
+    for config in [
+        "// the owner's \"choice\": {\n\"num.partitions\": 7",
+        "/* größer,\n */ \"num.partitions\": /* 1 */ 7",
+        "\"num.partitions\": 7// was 1\n",
+        "\"num.partitions\": 7, // last\n",
+        "'a': 'it''s // no comment', //note\n'num.partitions': '7',",
+        "\"a\": \"\\\" /* \", \"num.partitions\": 7, \"b\": \"*/\"",
+        "a: http://host/*, b: //share, # it's\n // note\n num.partitions: 7",
+        "\"num.partitions\": 7, \"a\": [x, //share]",
+    ] {
+        let mut value = kafka();
+        value["spec"]["kafka"]["config"] = json!("HERE");
+        let text = value.to_string().replace("\"HERE\"", &format!("{{{config}}}"));
+        assert_eq!(import(&[("a.json", &text)]).broker().num_partitions, 7, "{config}");
+    }
+}
+
+#[test]
 fn deep_firewall_rules_and_long_lists_of_topics_are_read() {
     let rule = (0..55).fold(json!({}), |inner, _| json!({"statement": [inner]}));
     assert_eq!(import(&[("a.json", &state(&rule).to_string())]).scenario().cluster.kafka.brokers.len(), 6);
@@ -146,7 +165,7 @@ fn invalid_huge_and_deeply_nested_json_is_refused_with_its_line() {
         ("a.json", with(&("[".repeat(500_000) + &"]".repeat(500_000))), "a.json:8: nested deeper than 128 levels"),
         ("a.json", with(&"[".repeat(500_000)), "a.json:9: not valid JSON"),
         ("a.json", with(&format!("[{}0]", "0,".repeat(10_000_000))), "a.json:8: more than 10000000 values"),
-        ("a.json", with("{ // the rules\n\"a\": 1}"), "a.json:8: not valid JSON: comments are not allowed"),
+        ("a.json", with("{ /* the rules\n*/ \"a\": \"\\x\"}"), "a.json:9: not valid JSON: invalid escape"),
         ("a.json", with("\"\\x\""), "a.json:8: not valid JSON: invalid escape"),
         ("a.json", with("1").repeat(2), "a second document begins here"),
         ("a.yaml", format!("kind: Kafka\na0: &a0 1\n{aliases}"), "a.yaml:130: nested deeper than 128 levels"),

@@ -12,7 +12,7 @@ use super::node::{Key, MAX_DEPTH, Node, Position, SyntaxError, Value, too_deep, 
 
 /// The reason why a text was not read as JSON.
 pub(super) enum Refusal {
-    /// The text is JSON above a limit, or has an error that YAML would not accept or would misread.
+    /// The text is JSON above a limit, or ends too early.
     Final(SyntaxError),
     /// The text may be YAML. If it is written like JSON, this error explains better than YAML's.
     MaybeYaml(Option<SyntaxError>),
@@ -35,6 +35,82 @@ pub(super) fn documents(text: &str, max_nodes: usize) -> Result<Vec<Node>, Refus
         documents.extend(node(&mut tokens, &mut cursor, 0).map_err(Refusal::Final)?);
     }
     Ok(documents)
+}
+
+/// Replaces the `//` and `/* */` comments in a series of objects or arrays with spaces, which preserves positions.
+/// Returns `None` if there are none. YAML would take such a comment for a part of the next key, and so lose that key.
+pub(super) fn without_comments(text: &str) -> Option<String> {
+    let mut comments = Vec::new();
+    let (mut offset, mut depth, mut last) = (0, 0_usize, ',');
+    while let Some(next) = text[offset..].chars().next() {
+        let (before, rest) = text.split_at(offset);
+        if let Some(length) = comment_length(before, rest, last) {
+            comments.push(offset..offset + length);
+            offset += length;
+            continue;
+        }
+
+        offset += match next {
+            ' ' | '\t' | '\r' | '\n' | '\u{feff}' => next.len_utf8(),
+            '#' if depth == 0 || before.ends_with(char::is_whitespace) => line_length(rest),
+            '-' if depth == 0 && rest.starts_with("---") => 3,
+            // The rest is YAML in block style, in which slashes are ordinary characters.
+            _ if depth == 0 && !matches!(next, '{' | '[') => break,
+            '"' | '\'' if matches!(last, '{' | '[' | ',' | ':' | '\'') => {
+                last = next;
+                quoted_length(rest, next)
+            }
+            _ => {
+                depth = depth + usize::from(matches!(next, '{' | '[')) - usize::from(matches!(next, '}' | ']'));
+                last = next;
+                next.len_utf8()
+            }
+        };
+    }
+
+    let end = comments.last()?.end;
+    let mut plain = String::with_capacity(text.len());
+    let mut copied = 0;
+    for comment in comments {
+        plain += &text[copied..comment.start];
+        copied = comment.end;
+        plain.extend(text[comment].chars().map(|c| if matches!(c, '\r' | '\n') { c } else { ' ' }));
+    }
+    Some(plain + &text[end..])
+}
+
+/// Returns the length of the comment that starts `rest`. `last` ends the previous token.
+fn comment_length(before: &str, rest: &str, last: char) -> Option<usize> {
+    let body = rest.strip_prefix("//").or_else(|| rest.strip_prefix("/*"))?;
+    // YAML allows values without quotes, such as `http://host`, `//share` and `logs/*`.
+    let is_in_word =
+        before.ends_with(|c: char| !c.is_whitespace() && !",{}[]\"'\u{feff}".contains(c)) && !before.ends_with("*/");
+    if (last == ':' || is_in_word) && !body.starts_with(char::is_whitespace) || is_in_word && last == ':' {
+        return None;
+    }
+    if rest.starts_with("//") { Some(line_length(rest)) } else { Some(body.find("*/")? + 4) }
+}
+
+fn line_length(text: &str) -> usize {
+    text.find(['\r', '\n']).unwrap_or(text.len())
+}
+
+/// Returns the length of the string that starts `text`, with its quotes.
+fn quoted_length(text: &str, quote: char) -> usize {
+    let mut is_escaped = false;
+    let is_end = |c: char| {
+        let is_end = c == quote && !is_escaped;
+        is_escaped = quote == '"' && c == '\\' && !is_escaped;
+        is_end
+    };
+    text[1..].find(is_end).map_or(text.len(), |end| end + 2)
+}
+
+/// Returns whether YAML has taken a comment for a part of a key.
+pub(super) fn has_comment_in_key(node: &Node) -> bool {
+    let is_affected =
+        |(key, value): &(Key, Node)| key.name.contains("//") || key.name.contains("/*") || has_comment_in_key(value);
+    node.entries().iter().any(is_affected) || node.items().iter().any(has_comment_in_key)
 }
 
 /// Checks the syntax, and returns the start and end of each document.
@@ -93,10 +169,6 @@ fn refusal(text: &str, start: usize, error: &serde_json::Error) -> Refusal {
     }
     let at = Cursor::new(text).advance(offset);
 
-    // YAML would take such a comment for a part of the next key, and so lose that key.
-    if text[offset..].starts_with("//") || text[offset..].starts_with("/*") {
-        return Refusal::Final((at, "not valid JSON: comments are not allowed".to_owned()));
-    }
     if !has_quoted_key(&text[start..]) {
         return Refusal::MaybeYaml(None);
     }

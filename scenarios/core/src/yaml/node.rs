@@ -218,6 +218,15 @@ pub(super) fn canonical(text: &str) -> &str {
 }
 
 fn build(text: &str, origin: Origin) -> Result<Builder, SyntaxError> {
+    let Some(plain) = json::without_comments(text) else { return build_plain(text, origin) };
+    build_plain(&plain, origin).or_else(|error| {
+        // The slashes may have been part of a value without quotes, as in `[a, //share]`.
+        let built = build_plain(text, origin).ok();
+        built.filter(|built| !built.documents.iter().any(json::has_comment_in_key)).ok_or(error)
+    })
+}
+
+fn build_plain(text: &str, origin: Origin) -> Result<Builder, SyntaxError> {
     let (max_json, max_yaml) = match origin {
         Origin::HandWritten => (MAX_NODES, MAX_NODES),
         // The limit grows with the text, so that the aliases of a small file still cannot fill the memory.
