@@ -66,10 +66,51 @@ fn a_cluster_has_the_revision_that_it_names() {
             resource("aws_msk_configuration.c", &after),
         ]);
         let changes = json!([{"address": "aws_msk_configuration.c", "change": change}]);
-        let import = plan(&json!({"resources": resources}), &changes, &json!({}));
-        let read = is_all_read(&import).then(|| import.broker().num_partitions);
-        assert_eq!(read, expected, "{used:?} {is_updated}:\n{}", import.yaml);
+        let revision = json!({"references": ["aws_msk_configuration.c.latest_revision"]});
+        let block = json!({"type": "aws_msk_cluster", "name": "a",
+            "expressions": {"configuration_info": [{"revision": revision}]}});
+        // Only the expressions show what an unknown revision will be.
+        let trimmed = (Value::Null, used.and(expected));
+        for (configuration, expected) in [(json!({"root_module": {"resources": [block]}}), expected), trimmed] {
+            let import = plan(&json!({"resources": resources}), &changes, &configuration);
+            let read = is_all_read(&import).then(|| import.broker().num_partitions);
+            assert_eq!(read, expected, "{used:?} {is_updated} {configuration}:\n{}", import.yaml);
+        }
     }
+}
+
+#[test]
+fn files_show_the_latest_revision_which_may_be_the_first() {
+    for (revision, is_read, is_assumed) in [
+        ("aws_msk_configuration.c.latest_revision", true, false),
+        ("1", true, true),
+        ("2", false, false),
+        ("var.revision", false, false),
+        ("aws_msk_configuration.other.latest_revision", false, false),
+    ] {
+        let configuration = |name: &str| {
+            format!(
+                "resource \"aws_msk_configuration\" \"{name}\" {{\n  server_properties = \"min.insync.replicas=2\"\n}}\n"
+            )
+        };
+        let info =
+            format!("configuration_info {{\narn = aws_msk_configuration.c.arn\nrevision = {revision}\n}}\nnumber_of");
+        let cluster = cluster_in_hcl("a", r#"["a", "b", "c"]"#).replace("number_of", &info);
+        let import = import(&[("main.tf", &(cluster + &configuration("c") + &configuration("other")))]);
+        let found = (is_all_read(&import), import.yaml.contains("is unchanged since its revision 1"));
+        assert_eq!(found, (is_read, is_assumed), "{revision}:\n{}", import.yaml);
+    }
+}
+
+#[test]
+fn an_unknown_version_is_unread_until_it_is_given() {
+    let mut cluster = cluster("aws_msk_cluster.a", "a", &json!([]));
+    cluster["values"]["kafka_version"] = Value::Null;
+    let plan = json!({"format_version": "1.2", "planned_values": {"root_module": {"resources": [cluster]}},
+        "resource_changes": [{"address": "aws_msk_cluster.a", "change": {"after_unknown": {"kafka_version": true}}}]});
+    let files = [("plan.json", &*plan.to_string())];
+    assert!(!is_all_read(&import(&files)));
+    assert!(is_all_read(&try_import(&files, &["plan.json", "--kafka-version", "3.6.0"]).unwrap()));
 }
 
 #[test]

@@ -348,6 +348,11 @@ impl Cluster<'_> {
             let numbers = version.split('.').take(3).take_while(|part| part.parse::<u8>().is_ok());
             Named::parse(&numbers.collect::<Vec<_>>().join("."))
         });
+        if node.text("kafka_version") == Some(UNKNOWN) && self.answers.kafka.is_none() {
+            // The version decides between ZooKeeper and KRaft, and which bugs the runs have.
+            let hidden = Hidden::Facts(&[Fact::Quorum], "Give the version with --kafka-version.");
+            findings.unread(place, hidden, "`kafka_version` is known only after the plan is applied");
+        }
         let is_kraft = node.text("kafka_version").is_some_and(|version| version.ends_with(".kraft"))
             || release.as_ref().is_some_and(|named| named.release.with_zookeeper().is_none());
 
@@ -561,10 +566,8 @@ impl Cluster<'_> {
             return None;
         };
 
-        // The files show only the latest revision, so only a state or a plan can tell whether this is another one.
-        if let Some(revision) = info.get("revision").filter(|it| !it.scalar().is_some_and(is_latest_revision)) {
-            let text = "`revision` is not `latest_revision`; using the current `server_properties` (a plan shows the real ones)";
-            findings.assume(Place { line: revision.at.line, ..self.place }, text);
+        if let Some(revision) = info.get("revision") {
+            self.check_revision(revision, block, module, findings);
         }
 
         let (mut properties, errors) = properties::read(&text.file, &text.text);
@@ -588,10 +591,31 @@ impl Cluster<'_> {
         }
         Some(Source::new(&text.file, 1, properties))
     }
-}
 
-fn is_latest_revision(value: &str) -> bool {
-    value.ends_with(".latest_revision}")
+    /// Reports a `revision` that may not be the latest one of `configuration`, which is the only one that files show.
+    fn check_revision(&self, revision: &Node, configuration: &Block, module: &Module<'_>, findings: &mut Findings) {
+        let place = Place { line: revision.at.line, ..self.place };
+        let value = revision.scalar().unwrap_or_default().trim();
+        let is_of_other =
+            module.referenced(CONFIGURATION, value).is_some_and(|(_, block)| !std::ptr::eq(block, configuration));
+        if value.ends_with(".latest_revision}") && !is_of_other {
+            return;
+        }
+
+        // A configuration starts at revision 1, and most are never edited. Any other number proves an edit, and that
+        // someone chooses the cluster's revision by hand.
+        if value == "1" {
+            findings.assume(place, "revision 1 has the current `server_properties` (a plan shows the real ones)");
+            findings.evidence.guesses.push(format!(
+                "The MSK configuration is unchanged since its revision 1, which {}:{} selects; if not, pass the output \
+                 of `terraform show -json`.",
+                place.file, place.line
+            ));
+        } else {
+            let problem = "this `revision` may have other `server_properties` than the latest one (a plan shows that)";
+            findings.unread(place, Hidden::Edited(None), problem);
+        }
+    }
 }
 
 /// Returns the zone of the `aws_subnet` that `subnet` refers to, if that is a literal.

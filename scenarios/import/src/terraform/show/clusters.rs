@@ -159,10 +159,13 @@ fn revision<'a>(
     let Resource { values, before, address, .. } = configuration;
     let number = |values: &Node, key| known(values, key)?.parse::<u32>().ok();
     let latest = number(values, "latest_revision");
+    let is_new = known(values, "arn").is_none();
     let Some(used) = number(info, "revision") else {
         // The usual `latest_revision` is unknown exactly if the plan creates or changes the configuration.
         let targets = output.targets(cluster, &["configuration_info", "revision"]);
-        let is_latest = latest.is_none() && !targets.select(cluster, vec![configuration]).is_empty();
+        // A plan that was trimmed of its expressions does not show that, but a new configuration has only one revision.
+        let can_tell = is_new || cluster.block.is_some();
+        let is_latest = can_tell && latest.is_none() && !targets.select(cluster, vec![configuration]).is_empty();
         return if is_latest {
             Ok(values)
         } else {
@@ -171,7 +174,6 @@ fn revision<'a>(
     };
 
     // A new configuration starts at 1, and an update adds one revision.
-    let is_new = known(values, "arn").is_none();
     let before = before.as_ref().filter(|_| !is_new);
     let former = before.and_then(|before| number(before, "latest_revision"));
     let next = if is_new { Some(1) } else { former.map(|former| former.saturating_add(1)) };
