@@ -154,13 +154,28 @@ fn a_deciding_value_that_may_not_apply_is_unread() {
         ("extraEnvVars: [{name: KAFKA_CFG_UNCLEAN_LEADER_ELECTION_ENABLE, valueFrom: {}}]\n".to_owned(), true),
         ("extraEnvVars:\n  - value: 'true'\n    name: KAFKA_CFG_UNCLEAN_LEADER_ELECTION_ENABLE\n".to_owned(), true),
         ("overrideConfiguration: {min.insync.replicas: 1}\n".to_owned(), true),
-        ("provisioning: {enabled: true, topics: [{name: orders}]}\n".to_owned(), true),
-        ("provisioning: {enabled: false, topics: [{name: orders}]}\n".to_owned(), false),
+        ("provisioning: {enabled: true, topics: [{name: a, replicationFactor: 4}]}\n".to_owned(), true),
+        ("provisioning: {enabled: false, topics: [{name: a, replicationFactor: 4}]}\n".to_owned(), false),
     ] {
         let import = import(&[("values.yaml", &format!("{sound}{more}"))]);
         let (_, census) = import.yaml.split_once("\ncensus:").unwrap();
         assert_eq!(census.contains("\n  unread:"), is_unread, "{more}\n{}", import.yaml);
     }
+}
+
+#[test]
+fn the_topics_that_a_chart_provisions_are_imported() {
+    let base = "kraft: {enabled: true}\ncontroller: {replicaCount: 3}\nextraConfig: default.replication.factor=3\n\
+                provisioning:\n  enabled: true\n  numPartitions: 4\n";
+    let topics = "provisioning:\n  topics:\n  - name: a\n  - name: b\n    partitions: 2\n    replicationFactor: 3\n    \
+                  config:\n      min.insync.replicas: 3\n";
+    let import = import(&[("values.yaml", base), ("values-prod.yaml", topics)]);
+    assert!(!import.yaml.contains("\n  unread:"), "{}", import.yaml);
+
+    let topics = import.scenario().workload.named_topics;
+    let shapes = Vec::from_iter(topics.iter().map(|it| (&*it.name, it.partitions, it.replication_factor)));
+    assert_eq!(shapes, [("a", 4, 1), ("b", 2, 3)]);
+    assert_eq!(topics[1].properties["min.insync.replicas"], "3");
 }
 
 #[test]

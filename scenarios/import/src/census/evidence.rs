@@ -81,6 +81,8 @@ pub(crate) struct Evidence {
     has_unspread_brokers: bool,
     /// The guesses about the release of an operator or a chart.
     pub(crate) guesses: Vec<String>,
+    /// The topics that a chart creates, each as a `KafkaTopic` resource with its file.
+    pub(crate) provisioned: Vec<(String, faultline_scenario::yaml::node::Node)>,
     /// Whether the number of MSK's client subnets is unknown.
     pub(crate) has_assumed_subnets: bool,
     /// The cluster as Terraform's topics refer to it.

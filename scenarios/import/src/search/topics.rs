@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use faultline_scenario::census::Platform;
 use faultline_scenario::yaml::node::{self, Node};
 
 use super::deployments::{Deployment, MAX_TRIALS, shared};
@@ -42,7 +43,9 @@ pub(super) fn labelled(
     // A template or a patch may decide the name, which then shows only in the rendered manifests.
     for (deployment, names) in found.iter().zip(&mut clusters).take(MAX_TRIALS) {
         if matches!(deployment.class, Class::Chart | Class::Kustomization) && names.iter().all(|it| !is_used(it)) {
-            let groups = Sorted::try_nodes(storage, &deployment.paths).groups.into_iter();
+            let mut groups = Sorted::try_nodes(storage, &deployment.paths).groups;
+            groups.retain(|group| group.brokers.iter().any(|broker| broker.platform == Platform::Strimzi));
+            let groups = groups.into_iter();
             names.extend(groups.filter_map(|group| Some(group.called?.split_once('/')?.0.to_owned())));
         }
     }

@@ -24,7 +24,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_scenario::census::{Census, CensusPartition, REPLICATION_FACTOR, Unread};
+use faultline_scenario::census::{Census, CensusPartition, Fact, REPLICATION_FACTOR, Unread};
 pub(crate) use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
@@ -189,8 +189,13 @@ impl Topics {
             (Some(_), None) => self.clusters.is_empty() && is_nearest(&topic.file, false),
             (None, _) => is_nearest(&topic.file, false),
         };
-        let own: Vec<Declared> = self.declared.extract_if(.., is_own).collect();
+        let mut own: Vec<Declared> = self.declared.extract_if(.., is_own).collect();
         let mut findings = Findings::default();
+        // The chart creates a topic only if it does not exist, so any other definition wins. A listing has them all.
+        let has_listing = own.iter().any(|topic| topic.owner.is_none());
+        let mut provisioned = if has_listing { Vec::new() } else { provisioned(&mut target, &mut findings) };
+        provisioned.retain(|topic| !own.iter().any(|other| other.name == topic.name));
+        own.splice(0..0, provisioned);
         if msk.is_none() {
             check_single_owner(&own, &mut findings);
         }
@@ -248,6 +253,28 @@ impl Topics {
         }
         self.findings.remarks_with_omissions()
     }
+}
+
+/// Returns the topics that the cluster's chart creates. If it cannot hold them, they are unread, since the cluster starts
+/// although the chart's job fails.
+fn provisioned(target: &mut Target<'_>, findings: &mut Findings) -> Vec<Declared> {
+    let Some(evidence) = target.evidence.filter(|evidence| !evidence.provisioned.is_empty()) else { return Vec::new() };
+    let mut own = Findings::default();
+    let read = |(file, node): &(String, _)| resource::topic(file, node, None, &mut own);
+    let topics = Vec::from_iter(evidence.provisioned.iter().filter_map(read));
+
+    let (mut scenario, mut census) = (target.scenario.clone(), target.census.clone());
+    let mut trial =
+        Target { scenario: &mut scenario, census: &mut census, answers: target.answers, evidence: target.evidence };
+    fit::apply(topics.clone(), &mut trial, "", false, &mut own);
+    let Some(ImportError { file, line, message }) = own.errors.first() else { return topics };
+
+    let problem = format!("the chart's topics are not imported: {message}");
+    findings.not_imported(Place { file, line: *line }, format_args!("`provisioning.topics`: {message}"));
+    let remedy = "Correct it, or pass the output of `kafka-topics --describe`.";
+    let unread = Unread::new(format!("{file}:{line}"), problem, remedy);
+    target.census.add_unread(unread.hiding([Fact::ReplicationFactor, Fact::MinIsr]));
+    Vec::new()
 }
 
 /// Returns whether a scenario's topic can have this property although it is not simulated.

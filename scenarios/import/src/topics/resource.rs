@@ -117,7 +117,7 @@ pub(super) fn read((file, text): File<'_>, is_only_reader: bool, topics: &mut To
     }
 }
 
-fn topic(file: &str, resource: &Node, claim: Option<Claim>, findings: &mut Findings) -> Option<Declared> {
+pub(super) fn topic(file: &str, resource: &Node, claim: Option<Claim>, findings: &mut Findings) -> Option<Declared> {
     let place = Place { file, line: resource.at.line };
     let spec = resource.get("spec");
     let own_name = spec.and_then(|spec| spec.text("topicName")).filter(|name| !name.is_empty());

@@ -3,10 +3,12 @@
 //! Values files contain only overrides, so the charts' defaults are built in here.
 //!
 //! [`mod@values`] merges several files, [`release`] extracts the values from a resource of Flux or Argo CD, [`chart`]
-//! finds the version of Bitnami's chart, and [`options`] reads the brokers' properties.
+//! finds the version of Bitnami's chart, and [`options`] reads the brokers' properties. [`provisioning`]
+//! reads the topics.
 
 mod chart;
 mod options;
+mod provisioning;
 pub(crate) mod release;
 pub(crate) mod values;
 
@@ -188,7 +190,9 @@ pub(crate) fn read(
     }
 
     if chart == Chart::Bitnami {
-        reader.report_provisioning(findings);
+        // Clients and mirrors reach the brokers through a Service of this name.
+        group.called = Some(format!("{name}/"));
+        reader.provision(lines, findings);
         let removed = ["replicaCount", "minBrokerId"].into_iter().filter(|_| reader.has_sections());
         for value in removed.filter_map(|name| values.get(name)) {
             fields.skip(value, reader.ignored());

@@ -5,7 +5,7 @@ use faultline_scenario::yaml::node::Node;
 use super::chart::{Versions, is_filled};
 use super::{Chart, Pods, Reader, image, root_key, values};
 use crate::census::statements::Setting;
-use crate::kubernetes::fields::{Fields, broker_options, embedded, is_enabled};
+use crate::kubernetes::fields::{Fields, broker_options, embedded};
 use crate::kubernetes::releases::table::{KRAFT_ONLY, SECTIONS};
 use crate::properties::Property;
 use crate::properties::source::has_placeholder;
@@ -220,22 +220,6 @@ impl Reader<'_> {
                 continue;
             };
             findings.unread(Place { line: *line, ..self.place }, Hidden::One(setting), problem);
-        }
-    }
-
-    /// Reports the provisioned topics that take a low replication factor from the chart. The brokers' default does not
-    /// apply to them, and the census finds only the factors that a topic states.
-    pub(super) fn report_provisioning(&self, findings: &mut Findings) {
-        let section = self.values.get("provisioning").filter(|section| is_enabled(section) == Some(true));
-        let Some(section) = section else { return };
-        let factor = section.text("replicationFactor").unwrap_or("1");
-        let topics = section.get("topics").map_or(&[][..], Node::items);
-        if let Some(topic) = topics.iter().find(|topic| topic.get("replicationFactor").is_none())
-            && !factor.parse().is_ok_and(|factor: usize| factor >= 3)
-        {
-            let problem =
-                format!("the chart creates this topic with `provisioning.replicationFactor`, which is {factor}");
-            findings.unread(Place { line: topic.at.line, ..self.place }, Hidden::One(Setting::TopicFactor), problem);
         }
     }
 }
