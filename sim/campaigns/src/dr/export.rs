@@ -8,8 +8,8 @@ use serde_json::json;
 
 use super::results::Cell;
 
-/// Writes one JSON object per run.
-pub fn json_lines(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
+/// Writes one JSON object per run. `assumed` has a sentence for each cluster that no file describes.
+pub fn json_lines(out: &mut impl Write, cells: &[Cell], assumed: &[String]) -> io::Result<()> {
     for Cell { strategy, disaster, metrics } in cells {
         for (seed, metrics) in metrics {
             let line = json!({
@@ -17,6 +17,7 @@ pub fn json_lines(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
                 "strategy": strategy.word(),
                 "disaster": disaster.word(),
                 "seed": seed,
+                "assumptions": assumed,
                 "rto_ns": metrics.rto,
                 "rpo_ns": metrics.rpo,
                 "write_outage_ns": metrics.write_outage,

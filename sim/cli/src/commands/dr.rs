@@ -90,7 +90,7 @@ pub(crate) fn dr(args: &DrArgs, invocation: &Invocation) -> Result<Exit, Failure
         backup_every: args.backup_every,
         returns: args.returns,
     };
-    let strategies = strategies(args, invocation)?;
+    let Plan { strategies, assumed } = plan(args, invocation)?;
     let disasters = args.disaster.map_or_else(|| Disaster::ALL.to_vec(), |one| vec![one]);
     let (from, to) = args.seeds;
     let matrix = Matrix { strategies, disasters, operator, seeds: from..to };
@@ -102,8 +102,13 @@ pub(crate) fn dr(args: &DrArgs, invocation: &Invocation) -> Result<Exit, Failure
 
     let mut out = output::stdout();
     match args.format {
-        TableFormat::Text => text::write(&mut out, &cells, to - from)?,
-        TableFormat::Json => export::json_lines(&mut out, &cells)?,
+        TableFormat::Text => {
+            for sentence in &assumed {
+                writeln!(out, "Assumed: {sentence}\n")?;
+            }
+            text::write(&mut out, &cells, to - from)?;
+        }
+        TableFormat::Json => export::json_lines(&mut out, &cells, &assumed)?,
         TableFormat::Csv => export::csv(&mut out, &cells)?,
     }
     out.flush()?;
@@ -111,14 +116,22 @@ pub(crate) fn dr(args: &DrArgs, invocation: &Invocation) -> Result<Exit, Failure
     Ok(interrupted.unwrap_or(Exit::Clean).with_output_errors(page.err()))
 }
 
-/// Returns the requested strategies, each with its scenario.
-fn strategies(args: &DrArgs, invocation: &Invocation) -> Result<Vec<(Strategy, Scenario)>, Failure> {
+/// The input of the runs.
+struct Plan {
+    /// The requested strategies, each with its scenario.
+    strategies: Vec<(Strategy, Scenario)>,
+    /// A sentence for each cluster that no file describes.
+    assumed: Vec<String>,
+}
+
+fn plan(args: &DrArgs, invocation: &Invocation) -> Result<Plan, Failure> {
     let wanted = args.strategy.map_or_else(|| Strategy::ALL.to_vec(), |one| vec![one]);
     if args.scenario.is_none() && !args.cluster.has_files(invocation) {
-        return wanted
+        let strategies = wanted
             .into_iter()
             .map(|strategy| Ok((strategy, args.cluster.apply_to_default(strategy.scenario(), invocation)?)))
-            .collect();
+            .collect::<Result<_, Failure>>()?;
+        return Ok(Plan { strategies, assumed: Vec::new() });
     }
 
     let chosen = args.cluster.choose(args.scenario.as_deref(), "", invocation)?;
@@ -150,7 +163,7 @@ fn strategies(args: &DrArgs, invocation: &Invocation) -> Result<Vec<(Strategy, S
     for other in &others {
         output::print_stderr(format!("skipped: {other}"));
     }
-    Ok(fitting)
+    Ok(Plan { strategies: fitting, assumed: crate::input::assumed_clusters(&chosen.censuses) })
 }
 
 fn strategy(word: &str) -> Result<Strategy, String> {

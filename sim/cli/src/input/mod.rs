@@ -259,3 +259,8 @@ fn decoded(
 pub(super) fn list(errors: &[impl Display]) -> Failure {
     Failure::Input(faultline_import::lines(errors))
 }
+
+/// Returns a sentence for each cluster that only a mirror names.
+pub(crate) fn assumed_clusters(censuses: &[faultline_scenario::census::Census]) -> Vec<String> {
+    censuses.iter().filter(|census| census.is_assumed).flat_map(|census| census.guesses.clone()).collect()
+}

@@ -90,6 +90,8 @@ pub struct Impacts<'a> {
     not_simulated: &'a [String],
     /// The parts of the input that decide the cluster and could not be read.
     pub unread: Vec<String>,
+    /// A sentence for each cluster that no file describes.
+    pub assumed: Vec<String>,
     /// The code and the states that the campaign exercised.
     pub covered: Covered,
     /// Sentences on the failures within its fault budget that it left out.
@@ -115,6 +117,7 @@ impl<'a> Impacts<'a> {
             one: ending.one,
             not_simulated,
             unread: Vec::new(),
+            assumed: Vec::new(),
             covered: Covered::default(),
             untested: Vec::new(),
             stranded: None,
@@ -489,6 +492,7 @@ impl<'a> Impacts<'a> {
         let mut out = self.headline() + "\n";
         let is_first_in_headline = self.is_undecided() && !self.is_open();
         rows(&mut out, "Unread", self.unread.iter().skip(is_first_in_headline.into()).cloned());
+        rows(&mut out, "Assumed", self.assumed.iter().cloned());
         rows(&mut out, "Failed", self.further_failures());
         if self.is_green() {
             rows(&mut out, "Covered", self.covered.schedules.clone());

@@ -404,6 +404,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         "not_simulated": not_simulated,
         "undecided": report.impacts.is_undecided(),
         "unread": report.impacts.unread,
+        "assumptions": report.impacts.assumed,
         "schedules": summary.cases,
         "failures": summary.failures,
         "panics": summary.panics,

@@ -96,6 +96,7 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
     // Generated clusters replace the user's.
     if !spec.configuration.is_generated() {
         session.borrow_mut().sources = args.cluster.origin(args.scenario(), &censuses, invocation)?;
+        session.borrow_mut().assumed = input::assumed_clusters(&censuses);
     }
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();

@@ -116,8 +116,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
     let with_check =
         of_check.as_ref().map(|(_, source, scenario)| WithCheck { origin: &origin, scenario, source: *source, gates });
     let origin: &dyn Origin = with_check.as_ref().map_or(&origin, |origin| origin);
-    let assumed = chosen.censuses.iter().filter(|census| census.is_assumed);
-    let assumed = &Vec::from_iter(assumed.flat_map(|census| census.guesses.clone()));
+    let assumed = &crate::input::assumed_clusters(&chosen.censuses);
     let ended = match output.format {
         Format::Text => print::print_text(
             (origin, &plan),

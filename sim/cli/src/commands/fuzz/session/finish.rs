@@ -99,6 +99,7 @@ impl Session {
         let ending = Ending { stop, done: summary.cases, planned: self.planned, one: report::case_noun(spec) };
         let mut impacts = Impacts::new(&self.results, self.limits, &self.cluster, ending, &self.not_simulated);
         impacts.unread = own::unread(spec);
+        impacts.assumed.clone_from(&self.assumed);
         impacts.covered = report::covered(spec, &summary);
         let swarm = spec.swarm().map_err(Failure::Input)?;
         impacts.stranded = notices::stranded(spec, &swarm, &self.results);

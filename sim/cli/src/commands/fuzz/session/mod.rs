@@ -67,6 +67,8 @@ pub(crate) struct Session {
     /// Warnings about the cluster's settings.
     warnings: Vec<String>,
     not_simulated: Vec<String>,
+    /// A sentence for each cluster that no file describes.
+    pub(super) assumed: Vec<String>,
     limits: Gates,
     /// Whether the coverage states apply, which are those of a cluster.
     has_coverage: bool,
@@ -180,6 +182,7 @@ impl Session {
             is_verbose: false,
             sources: Files::default(),
             warnings,
+            assumed: Vec::new(),
             not_simulated: answer::not_simulated(base),
             limits,
             has_coverage: base.has_cluster(),
