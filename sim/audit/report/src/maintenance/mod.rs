@@ -391,9 +391,14 @@ impl Report {
 
 /// Returns the cluster whose servers a schedule stops, without any others; `None` if it concerns several.
 pub fn target(all: &Scenario) -> Option<(ClusterId, Scenario)> {
-    let id = all.faults.first()?.cluster;
-    let is_only = all.faults.iter().all(|planned| planned.cluster == id);
-    Some((id, super::subjects::alone(all, id).filter(|one| is_only && one.faults.len() == all.faults.len())?))
+    let first = all.faults.first()?.cluster;
+    if all.faults.iter().any(|planned| planned.cluster != first) {
+        return None;
+    }
+    // A fault that names a process need not record that process's cluster.
+    let mut candidates = [first].into_iter().chain(all.cluster_ids().filter(|id| *id != first));
+    candidates
+        .find_map(|id| Some((id, super::subjects::alone(all, id).filter(|one| one.faults.len() == all.faults.len())?)))
 }
 
 /// Returns the doubt about the brokers that did not answer, with whether waiting helps.
