@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use super::{Import, import_in};
+use super::{Import, import_in, strimzi};
 use crate::common::savings::{ONE_KILL, SHORT_RECOVERY};
 use crate::common::{LIGHT_AUDIT, all_output, line_with, sim_line, test_dir, write};
 
@@ -13,6 +13,8 @@ enum Format {
     Properties,
     Compose,
     Strimzi,
+    Helm,
+    Terraform,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -21,6 +23,7 @@ enum Mirror {
     Service,
     Connector,
     Resource,
+    ConnectorResource,
 }
 
 /// Writes a cluster of three nodes into the directory `name`, and returns its address. `partitions` marks it.
@@ -69,6 +72,22 @@ fn cluster(root: &Path, name: &str, format: Format, partitions: u32) -> String {
             write(root, &format!("{name}/kafka.yaml"), text);
             return format!("main-kafka-bootstrap.{name}.svc:9092");
         }
+        Format::Helm => {
+            let config = common.map(|(key, value)| format!("  {key}={value}\n")).concat();
+            let text = format!("kraft: {{enabled: true}}\ncontroller: {{replicaCount: 3}}\nextraConfig: |\n{config}");
+            write(root, &format!("{name}/values.yaml"), format!("fullnameOverride: {name}-kafka\n{text}"));
+            return format!("{name}-kafka.{name}.svc:9092");
+        }
+        Format::Terraform => {
+            let text = format!(
+                "resource \"aws_msk_configuration\" \"c\" {{\nserver_properties = \"num.partitions={partitions}\"\n}}\n\
+                 resource \"aws_msk_cluster\" \"c\" {{\ncluster_name = \"{name}\"\nkafka_version = \"3.6.0\"\n\
+                 number_of_broker_nodes = 3\nbroker_node_group_info {{ client_subnets = [\"a\", \"b\", \"c\"] }}\n\
+                 configuration_info {{ arn = aws_msk_configuration.c.arn }}\n}}\n"
+            );
+            write(root, &format!("{name}/main.tf"), text);
+            return format!("b-1.{name}.abc123.c2.kafka.eu-west-1.amazonaws.com:9092");
+        }
     }
     format!("{name}1.example:9092")
 }
@@ -102,7 +121,18 @@ fn mirror(dir: &Path, kind: Mirror, [from, to]: [&str; 2]) {
             );
             write(dir, "mirror.yaml", text)
         }
+        Mirror::ConnectorResource => write(dir, "source.yaml", connector("Source", [from, to], "")),
     };
+}
+
+/// Returns a `KafkaConnector` from the cluster `one` to the cluster `two`. `more` continues its `spec`.
+fn connector(role: &str, [from, to]: [&str; 2], more: &str) -> String {
+    let spec = format!(
+        "class: org.apache.kafka.connect.mirror.Mirror{role}Connector, config: {{source.cluster.alias: one, \
+         target.cluster.alias: two, source.cluster.bootstrap.servers: '{from}', \
+         target.cluster.bootstrap.servers: '{to}'}}, {more}"
+    );
+    strimzi("KafkaConnector", &format!("name: {role}, labels: {{strimzi.io/cluster: workers}}"), &spec)
 }
 
 /// Returns the mark of each cluster, and the names of the mirrors.
@@ -121,8 +151,12 @@ fn audit(directory: &Path, arguments: &str) -> String {
 fn a_mirror_makes_one_deployment_of_any_two() {
     let formats = [Format::Properties, Format::Compose, Format::Strimzi];
     let mut wrong = Vec::new();
-    for (source, target) in formats.into_iter().flat_map(|source| formats.map(|target| (source, target))) {
-        for kind in [Mirror::Properties, Mirror::Service, Mirror::Connector, Mirror::Resource] {
+    let pairs = formats.into_iter().flat_map(|source| formats.map(|target| (source, target)));
+    let managed = [Format::Helm, Format::Terraform];
+    for (source, target) in pairs.chain(managed.into_iter().flat_map(|source| managed.map(|target| (source, target)))) {
+        for kind in
+            [Mirror::Properties, Mirror::Service, Mirror::Connector, Mirror::Resource, Mirror::ConnectorResource]
+        {
             for place in [".", "copy", "west"] {
                 let dir = test_dir();
                 let root = dir.path();
@@ -202,6 +236,110 @@ fn a_cluster_without_files_is_an_assumption_and_gets_no_verdict() {
 }
 
 #[test]
+fn campaigns_and_disasters_state_an_assumed_cluster() {
+    let dir = test_dir();
+    let root = dir.path();
+    mirror(root, Mirror::Properties, [&cluster(root, "east", Format::Properties, 1), "elsewhere:9092"]);
+    let sentence = "The cluster two is assumed to have 3 brokers";
+    let stdout = |command: &str| {
+        let output = sim_line(root, &format!("{command} --seeds 1 --cluster east mm2.properties"));
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    };
+
+    line_with(&stdout("fuzz --duration 5s --topics 1 --rate 2 --json report.json"), &["Assumed", sentence]);
+    let report: Value = serde_json::from_slice(&std::fs::read(root.join("report.json")).unwrap()).unwrap();
+    assert!(report["assumptions"][0].as_str().unwrap().starts_with(sentence), "{report}");
+
+    let disaster = "dr --disaster cut-5s --returns 1m --detect 1s --decide 1s --names 1s";
+    line_with(&stdout(disaster), &["Assumed", sentence]);
+    line_with(&stdout(&format!("{disaster} --format json")), &["\"assumptions\"", sentence]);
+}
+
+#[test]
+fn a_stop_is_judged_only_in_the_cluster_that_has_files() {
+    let listing = "Topic: a\tPartitionCount: 1\tReplicationFactor: 2\tConfigs:\n\
+                   \tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 1,2\n";
+    for [own, other] in [["one", "two"], ["two", "one"]] {
+        let dir = test_dir();
+        let root = dir.path();
+        let address = cluster(root, "east", Format::Properties, 1);
+        mirror(
+            root,
+            Mirror::Properties,
+            if own == "one" { [&address, "other:9092"] } else { ["other:9092", &address] },
+        );
+        write(root, "east/topics.txt", listing);
+
+        for (name, broker, expected) in [(own, 3, "SAFE"), (own, 2, "UNSAFE"), (other, 3, "CANNOT JUDGE")] {
+            let fault = format!("stop {name}.broker{broker} for 10s");
+            let arguments = ["run", "--cluster", "east", "mm2.properties", "--fault", &fault, "--rate", "2"];
+            let report = all_output(&crate::common::sim(root, &arguments));
+            assert!(report.starts_with(expected), "{fault}: {report}");
+            assert_eq!(report.contains("no file describes this cluster"), name == other, "{fault}: {report}");
+        }
+    }
+}
+
+#[test]
+fn a_connector_resource_mirrors_only_while_it_runs() {
+    let workers = |metadata: &str| strimzi("KafkaConnect", &format!("name: workers, {metadata}"), "replicas: 1");
+    for (more, others, is_mirrored) in [
+        ("tasksMax: 2", String::new(), true),
+        ("state: stopped", String::new(), false),
+        ("pause: true", String::new(), false),
+        ("", workers("annotations: {strimzi.io/use-connector-resources: 'true'}"), true),
+        ("", workers(""), false),
+    ] {
+        let dir = test_dir();
+        let root = dir.path();
+        let [from, to] = [cluster(root, "east", Format::Strimzi, 5), cluster(root, "west", Format::Strimzi, 7)];
+        write(root, "west/copy.yaml", connector("Source", [&from, &to], more) + &others);
+        write(root, "west/offsets.yaml", connector("Checkpoint", [&from, &to], ""));
+
+        let import = import_in(root, &[if is_mirrored { "." } else { "west" }]).unwrap();
+        assert_eq!(import.scenario().mirrors.len(), usize::from(is_mirrored), "{more}{others}");
+        assert_eq!(import.remarks.contains("this connector mirrors none of"), !is_mirrored, "{}", import.remarks);
+        assert!(!import.yaml.contains("emit.checkpoints.enabled: false"), "{}", import.yaml);
+    }
+}
+
+#[test]
+fn no_goal_is_missed_for_lack_of_a_mirror_that_was_not_read() {
+    let script = "#!/bin/sh\ncurl -X PUT connect:8083/connectors/copy/config -d '{\n\
+                  \"connector.class\": \"org.apache.kafka.connect.mirror.MirrorSourceConnector\",\n\
+                  \"source.cluster.bootstrap.servers\": \"east1.example:9092\"}'\n";
+    let service = "services:\n  copy:\n    image: apache/kafka:3.9.1\n    command: |\n      \
+                   sh -c 'echo \"one->two.enabled = true\" >> /tmp/mm2; connect-mirror-maker.sh /tmp/mm2'\n";
+    for (file, text, place) in [("copy.sh", script, "copy.sh:3"), ("copy.yml", service, "copy.yml:5")] {
+        let dir = test_dir();
+        let root = dir.path();
+        cluster(root, "east", Format::Properties, 1);
+        write(root, &format!("east/{file}"), text);
+
+        let report = audit(root, "--cluster east");
+        line_with(&report, &["CANNOT JUDGE", place, "a mirror that is declared here was not read"]);
+        line_with(&report, &["mm2.properties", &format!("--exclude east/{place}")]);
+        for (more, expected) in [(&*format!("--exclude east/{place}"), "GOAL MISSED"), (ONE_KILL, "GOAL MET")] {
+            let report = audit(root, &format!("{more} --cluster east"));
+            assert!(report.starts_with(expected), "{more}: {report}");
+        }
+    }
+}
+
+#[test]
+fn a_mirror_that_cannot_work_is_left_out_with_its_reason() {
+    let dir = test_dir();
+    let root = dir.path();
+    let from = cluster(root, "east", Format::Properties, 1);
+    let text = format!(
+        "clusters=a,b\na.bootstrap.servers={from}\nb.bootstrap.servers=other:9092\na->b.enabled=true\nreplication.factor=5\n"
+    );
+    write(root, "east/copy/mm2.properties", text);
+    let import = import_in(root, &["east"]).unwrap();
+    line_with(&import.remarks, &["skipping a mirror: east/copy/mm2.properties:5", "`replication.factor` is 5"]);
+}
+
+#[test]
 fn a_goal_that_rests_on_an_assumed_cluster_is_not_judged() {
     let dir = test_dir();
     let root = dir.path();
@@ -210,6 +348,9 @@ fn a_goal_that_rests_on_an_assumed_cluster_is_not_judged() {
         let report = audit(root, arguments);
         assert!(report.starts_with("CANNOT JUDGE") && report.contains("the goal depends on one"), "{report}");
     }
+
+    let report = audit(root, &format!("{ONE_KILL} --set unread=assume --cluster mm2.properties"));
+    assert!(report.starts_with("GOAL MET") && !report.contains("no verdict on"), "{report}");
 
     // The lines that are not imported count for the cluster that has files, although it is not the first.
     write(root, "west/topics.sh", "#!/bin/sh\nkafka-topics.sh --create --topic a --replication-factor 1\n");

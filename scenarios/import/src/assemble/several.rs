@@ -21,7 +21,7 @@ use crate::census::evidence::{Evidence, Import};
 use crate::compose::{hosts, project, scripts};
 use crate::input::describe::{self, Lines, Read};
 use crate::input::detect::is_rendered_json;
-use crate::input::{directories, placeholders};
+use crate::input::{directories, placeholders, quoted};
 use crate::kubernetes::helm::release;
 use crate::kubernetes::scheduling::Basis;
 use crate::mirror_maker::copies::{Copy, Replicator};
@@ -78,6 +78,11 @@ pub struct Imported {
 }
 
 impl Imported {
+    /// Returns the files of the mirrors.
+    pub(crate) fn mirror_files(&self) -> Vec<String> {
+        self.flows.iter().map(|flows| flows.file().to_owned()).collect()
+    }
+
     fn has_assumed_cluster(&self) -> bool {
         self.evidence.iter().any(|facts| facts.assumed_at.is_some())
     }
@@ -398,6 +403,7 @@ fn as_description<'a>(file: &str, text: &'a str, findings: &mut Findings) -> Cow
     let started = if is_yaml(file) { None } else { scripts::as_description(text) };
     let started = started.or_else(|| release::values(file, text, findings));
     let text = started.map_or_else(|| without_copy_artefacts(text), Cow::Owned);
+    let text = quoted::indented(&text).map_or(text, Cow::Owned);
     placeholders::with_placeholders(file, &text, findings).map_or(text, Cow::Owned)
 }
 

@@ -11,6 +11,7 @@ use crate::kubernetes::fields::Fields;
 use crate::kubernetes::helm::{self, release, values};
 use crate::kubernetes::strimzi::node_pools;
 use crate::kubernetes::{self, confluent, pods, resources, strimzi};
+use crate::mirror_maker::connectors;
 use crate::mirror_maker::copies::Replicator;
 use crate::{Beside, Findings, Place, compose, container, mirror_maker};
 
@@ -116,9 +117,22 @@ pub(crate) fn read(
         let (brokers, ensemble) = kubernetes::read(&documents, own, read_file, findings);
         Read { groups: separate::clusters(brokers, ensemble, are_several, findings), ..Read::default() }
     } else {
-        findings.error(Place { file: first, line: 1 }, EXPECTED);
+        if !has(connectors::is_resource) {
+            findings.error(Place { file: first, line: 1 }, EXPECTED);
+        }
         Read::default()
     };
+
+    read.replicators
+        .extend(connectors::read_resources(&documents, fields, findings).into_iter().map(Replicator::Found));
+    if has(connectors::is_resource)
+        && read.groups.is_empty()
+        && read.replicators.is_empty()
+        && findings.errors.is_empty()
+    {
+        findings
+            .error(Place { file: first, line: 1 }, "no `MirrorSourceConnector` runs, and no file describes brokers");
+    }
 
     pods::place(&documents, &mut read.groups, findings);
     resources::report(&documents, fields, findings);
@@ -221,6 +235,7 @@ pub(crate) const EXPECTED: &str = "expected a docker-compose file with `services
 pub(crate) fn is_unknown(text: &str, other: fn(&Node) -> bool) -> bool {
     let known = [
         release::is_its,
+        connectors::is_resource,
         strimzi::is_kafka,
         confluent::is_its,
         helm::is_values,

@@ -16,13 +16,15 @@ use super::storage::{HEAD, Storage, concatenate, selected, variable_files};
 use crate::assemble::apart::Member;
 use crate::assemble::several::{self, Nodes, clusters_with_units};
 use crate::census::accounting::{self, Text};
-use crate::mirror_maker::connectors;
+use crate::mirror_maker::{connectors, unread};
 use crate::search::{Selection, normal};
 use crate::supervisor::{live, systemd};
 use crate::{Answers, Files, Findings, Import, Imported, Kind, Remark, clients};
 
 /// Most levels of directories below `group_vars/NAME`.
 const MAX_VARIABLE_DEPTH: usize = 16;
+/// Most files of mirrors that are imported on trial.
+const MAX_MIRROR_TRIALS: usize = 10;
 /// The error for a file of no known kind.
 const EXPECTED: &str = "expected a server.properties, a zoo.cfg, a docker-compose file, Kubernetes manifests, a \
      Terraform file, the output of `kafka-topics --describe`, or a chaos experiment that `sim import` supports";
@@ -280,7 +282,79 @@ impl Sorted {
             return self.clients.first().map_or(Ok(None), |(name, _)| Err(format!("{name}: {what}")));
         }
         let (imported, referred) = self.read_clusters(storage, answers);
-        self.finish(imported?, name, &referred).map(Some)
+        let imported = imported?;
+        let mirror_files = imported.mirror_files();
+        let mut import = self.finish(imported, name, &referred)?;
+        self.report_other_mirrors(storage, answers, &referred, &mirror_files, &mut import);
+        Ok(Some(import))
+    }
+
+    /// Reports the mirrors in the files, apart from those in `mirror_files`, which were imported.
+    fn report_other_mirrors(
+        &self,
+        storage: &dyn Storage,
+        answers: &Answers,
+        referred: &BTreeMap<String, String>,
+        mirror_files: &[String],
+        import: &mut Import,
+    ) {
+        // The readers of these files have reported the mirrors that they skip.
+        let has_resource =
+            |(_, text): &&(String, String)| connectors::has_resource(text) || text.contains("KafkaMirrorMaker2");
+        let read = self.mirror_makers.iter().chain(self.descriptions.iter().filter(has_resource));
+        let mut seen =
+            BTreeSet::from_iter(read.map(|(file, _)| file).chain(mirror_files).map(|file| normal(Path::new(file))));
+
+        let Selection { others, doubtful, excluded, .. } = &self.selection;
+        let files = self.imported().chain(&self.others).chain(others).map(|(file, text)| (file, text)).chain(referred);
+        let mut trials = 0;
+        for (file, text) in files.filter(|(file, _)| !doubtful.contains(*file)) {
+            let Some(line) = unread::declared_at(text) else { continue };
+            let path = normal(Path::new(file));
+            let file = &path.display().to_string();
+            let place = format!("{file}:{line}");
+            if excluded.contains(&path) || excluded.contains(&normal(Path::new(&place))) || !seen.insert(path) {
+                continue;
+            }
+            if !unread::is_configuration(file, text) {
+                let step = "Save its properties as mm2.properties, or its connector as a .json file, and pass that too";
+                unread::report(import, &place, step);
+                continue;
+            }
+
+            trials += 1;
+            if trials <= MAX_MIRROR_TRIALS {
+                match self.adds_mirror(storage, answers, file, import) {
+                    Ok(true) => {}
+                    Ok(false) => continue,
+                    Err(why) => {
+                        let why = why.lines().next().unwrap_or_default();
+                        import.remarks.push(Remark::assumed(format!("skipping a mirror: {why}")));
+                        continue;
+                    }
+                }
+            }
+            unread::report(import, &place, "Pass that file too");
+        }
+    }
+
+    /// Returns whether a further file adds a mirror between the clusters of `import`.
+    ///
+    /// # Errors
+    /// That mirror cannot work.
+    fn adds_mirror(
+        &self,
+        storage: &dyn Storage,
+        answers: &Answers,
+        file: &str,
+        import: &Import,
+    ) -> Result<bool, String> {
+        let mut more = self.clone();
+        more.add_file(storage, Path::new(file))?;
+        let trial =
+            crate::into_scenario(more.read_clusters(storage, answers).0?, "trial").map_err(|errors| lines(&errors))?;
+        Ok(trial.censuses.len() == import.censuses.len()
+            && trial.scenario.mirrors.len() > import.scenario.mirrors.len())
     }
 
     /// Imports a running cluster with `import_live`, and gives its nodes the timers in these files. `import_live` gets

@@ -1,5 +1,6 @@
 //! Replication between clusters that is declared in files other than `mm2.properties`.
 
+use faultline_scenario::census::Platform;
 use faultline_scenario::mirror::{LagBound, Mirror};
 use faultline_scenario::scenario::Scenario;
 use faultline_types::id::ClusterId;
@@ -121,7 +122,9 @@ pub(super) fn shares_port(group: &Group, servers: &[String]) -> bool {
 pub(super) fn is_reached(group: &Group, servers: &[String]) -> bool {
     servers.iter().any(|server| {
         let server = server.rsplit("://").next().unwrap_or_default();
-        is_operator_service(group, server) || group.brokers.iter().any(|broker| answers(broker, server))
+        is_operator_service(group, server)
+            || is_msk_broker(group, server)
+            || group.brokers.iter().any(|broker| answers(broker, server))
     })
 }
 
@@ -135,6 +138,16 @@ fn is_operator_service(group: &Group, server: &str) -> bool {
     let service = labels.next().unwrap_or_default();
     let is_its = service.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with("-kafka-"));
     is_its && labels.next().is_none_or(|label| namespace.is_empty() || label == namespace)
+}
+
+/// Whether `server` is a broker of an MSK cluster: `b-1.NAME.ID.c2.kafka.REGION.amazonaws.com`.
+fn is_msk_broker(group: &Group, server: &str) -> bool {
+    // AWS may drop the hyphens of the name.
+    let plain = |name: &str| name.to_lowercase().replace(['-', '/'], "");
+    let host = split_host(server).0;
+    let name = host.split('.').nth(1).filter(|_| host.starts_with("b-") && host.contains(".amazonaws.com"));
+    group.brokers.iter().all(|broker| broker.platform == Platform::Msk)
+        && name.zip(group.called.as_deref()).is_some_and(|(name, called)| plain(name) == plain(called))
 }
 
 fn answers(broker: &Source, server: &str) -> bool {

@@ -5,7 +5,8 @@
 //!
 //! `options` routes each line to workers, connectors or clients, and `values` translates its value. `strimzi` reads
 //! `KafkaMirrorMaker2` resources, `connectors` reads the JSON for Kafka Connect, and `copies` covers replication that
-//! other files declare. `ends` matches a mirror's clusters to those of the other files.
+//! other files declare. `ends` matches a mirror's clusters to those of the other files. `unread` finds
+//! the mirrors that none of them reads.
 
 pub(crate) mod connectors;
 pub(crate) mod copies;
@@ -14,6 +15,7 @@ mod options;
 pub(super) mod strimzi;
 #[cfg(test)]
 mod tests;
+pub(crate) mod unread;
 mod values;
 
 use faultline_scenario::mirror::{LagBound, MAX_WORKERS, Mirror, offset_syncs};
@@ -249,6 +251,11 @@ fn assumed(source: &Source, cluster: &Named, findings: &mut Findings) -> Group {
 }
 
 impl Flows {
+    /// Returns the file that configures them.
+    pub(super) fn file(&self) -> &str {
+        &self.source.file
+    }
+
     /// Returns the enabled flows, with their workers next to their targets.
     pub(super) fn mirrors(&self, scenario: &mut Scenario, findings: &mut Findings) -> Vec<Mirror> {
         let mut found = Findings::default();

@@ -46,6 +46,8 @@ const SHARED: [(&str, &str); 3] = [
 pub(crate) struct ConnectCluster {
     pub(super) workers: usize,
     pub(super) release: Option<KraftRelease>,
+    /// Whether each connector is declared on its own.
+    pub(super) has_single_connectors: bool,
 }
 
 /// Returns whether a document is such a resource.
@@ -106,7 +108,8 @@ impl Resource<'_> {
 
         self.properties.insert(0, Property { line, key: "clusters".to_owned(), value: self.aliases.join(",") });
         let release = fields.parsed(spec, &["version"], |text| KraftRelease::parse(text).ok());
-        Source { connect: Some(ConnectCluster { workers, release }), ..Source::new(self.file, line, self.properties) }
+        let connect = Some(ConnectCluster { workers, release, has_single_connectors: false });
+        Source { connect, ..Source::new(self.file, line, self.properties) }
     }
 
     /// Sets a property, in place of any earlier value.

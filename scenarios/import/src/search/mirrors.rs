@@ -70,7 +70,9 @@ fn declares_mirror(entry: &Entry) -> bool {
     match entry.class {
         Class::Client => kind_of_options(entry.name(), &entry.text) == Some(Kind::MirrorMaker),
         Class::Compose => may_mirror(&entry.text),
-        Class::Servers | Class::Support => entry.text.contains("KafkaMirrorMaker2"),
+        Class::Servers | Class::Support => {
+            entry.text.contains("KafkaMirrorMaker2") || connectors::has_resource(&entry.text)
+        }
         Class::Other => connectors::is_its(&entry.text),
         _ => false,
     }
@@ -137,7 +139,10 @@ fn link_of_file(
 
     // The connectors for checkpoints and heartbeats have files of their own.
     let is_companion = |other: &&&Entry| {
-        let is_connector = |entry: &Entry| entry.class == Class::Other && entry.dir() == file.dir();
+        let is_connector = |entry: &Entry| {
+            let is_resource = entry.class == Class::Support && connectors::has_resource(&entry.text);
+            (entry.class == Class::Other || is_resource) && entry.dir() == file.dir()
+        };
         is_connector(file) && is_connector(other) && !other.text.contains("MirrorSourceConnector")
     };
     let files = [&file].into_iter().chain(all.iter().filter(is_companion));

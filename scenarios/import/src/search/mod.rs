@@ -30,6 +30,7 @@ use crate::compose::project;
 use crate::compose::project::DEFAULTS;
 use crate::input::detect::is_application;
 use crate::input::storage::NO_CLUSTER;
+use crate::mirror_maker::unread;
 use crate::remarks::summary;
 use crate::terraform::embedded;
 use crate::{Remark, Storage};
@@ -365,9 +366,10 @@ fn is_of_other(entry: &Entry, other: &Deployment, own: &Deployment) -> bool {
     other.has(&entry.path) || is_inside && !is_shared() || scripts::is_of_other(entry, other, own)
 }
 
-/// Returns whether a file says anything about topics or producers that could miss a goal.
+/// Returns whether a file says anything about topics, producers or mirrors that could decide a goal.
 fn concerns_workload(entry: &Entry) -> bool {
     entry.class == Class::Source
+        || unread::declared_at(&entry.text).is_some() && !unread::is_configuration(entry.name(), &entry.text)
         || statements::scan(&entry.text)
             .iter()
             .any(|it| !Setting::OF_BROKERS.contains(&it.setting) && it.value.as_deref() != Some("all"))

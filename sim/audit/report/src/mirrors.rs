@@ -94,7 +94,7 @@ fn a_high_throughput_is_simulated_with_larger_records() {
     assert_eq!(Load::of(200_000_000, 1_000), Load { rate: 400, record_size: 500_000, weight: 500 });
 }
 
-fn sites(scenario: &Scenario, id: ClusterId) -> BTreeSet<SiteId> {
+pub(super) fn sites(scenario: &Scenario, id: ClusterId) -> BTreeSet<SiteId> {
     let site = |broker: &Broker| scenario.topology.hosts[usize::from(broker.host.0)].site;
     scenario.seen_from(id).cluster.kafka.initial_brokers().map(site).collect()
 }

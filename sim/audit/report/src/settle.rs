@@ -103,7 +103,12 @@ impl Settlement {
     pub fn of_campaign(scenario: &Scenario, censuses: &[Census]) -> Self {
         let mut settlement = Self::default();
         for (id, census) in scenario.cluster_ids().zip(censuses).filter(|(_, census)| !census.assumes_unread) {
-            settlement.parts.extend(census.all_unread(&scenario.seen_from(id)));
+            let mut parts = census.all_unread(&scenario.seen_from(id));
+            // A mirror that was not read at all changes nothing in the cluster that it would copy.
+            if !scenario.mirrors.iter().any(|mirror| mirror.from == id) {
+                parts.retain(|part| !part.facts.contains(&Fact::Mirrored));
+            }
+            settlement.parts.extend(parts);
         }
         settlement
     }

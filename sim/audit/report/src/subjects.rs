@@ -54,8 +54,17 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
 
     let relies_on_mirror = mirrors::covers_only_site(all, id);
     let mut goal = request.goal.clone();
-    if !(relies_on_mirror && mirrors::covers_sites(&goal)) {
+    // A cluster that is no mirror's source has this fact unread only if a whole mirror was not read.
+    let may_have_mirror = !all.mirrors.iter().any(|mirror| mirror.from == id);
+    let is_open =
+        if may_have_mirror { !relies_on_mirror && mirrors::sites(all, id).len() == 1 } else { relies_on_mirror };
+    if !(is_open && mirrors::covers_sites(&goal)) {
         census.unread.retain(|unread| !unread.facts.contains(&Fact::Mirrored));
+    } else if may_have_mirror {
+        // That mirror may put the records into a second site.
+        for unread in census.unread.iter_mut().filter(|unread| unread.facts.contains(&Fact::Mirrored)) {
+            unread.facts.insert(Fact::Sites);
+        }
     }
     if relies_on_mirror && !goal.survive.contains(&Kind::BrokerKilled) {
         goal.survive.push(Kind::BrokerKilled);
