@@ -87,7 +87,7 @@ fn the_assumed_acks_names_a_program_that_contradicts_it() {
     write_nodes(dir.path(), "k", SOUND);
     write(dir.path(), "k/send.py", "from kafka import KafkaProducer\nproducer = KafkaProducer()\n");
     let report = audit(dir.path(), "--cluster k", 1);
-    line_with(&report, &["assumed to use acks=all, but k/send.py:2"]);
+    line_with(&report, &["use acks=all, although k/send.py:2"]);
     assert!(!report.contains("no client file sets it"), "{report}");
 }
 
@@ -146,4 +146,15 @@ fn mirrored_clusters_in_one_site_are_an_assumption() {
 
     let report = audit(dir.path(), "--cluster k --set site.east=a --set site.west=b", 1);
     assert!(!report.contains(assumption), "{report}");
+}
+
+#[test]
+fn a_script_of_a_parallel_environment_withholds_no_verdict() {
+    let dir = test_dir();
+    write_strimzi(dir.path(), "repo/staging/kafka");
+    write_strimzi(dir.path(), "repo/production/kafka");
+    write(dir.path(), "repo/staging/bin/topics.sh", "kafka-topics.sh --create --topic a --replication-factor 1\n");
+
+    audit(dir.path(), "--cluster repo repo/production/kafka/kafka.yaml", 0);
+    assert_contains(&audit(dir.path(), "--cluster repo repo/staging/kafka/kafka.yaml", 1), &["topics.sh:1"]);
 }

@@ -75,7 +75,7 @@ pub(crate) fn settle_acks(import: &mut Import, weakest: Option<(Acks, String)>, 
     let older = if is_default_unknown { " (before Kafka 3.0, the default is 1)" } else { "" };
     let sentence = match doubted.filter(|_| model.config.acks == Acks::All) {
         Some(place) => {
-            format!("Producers are assumed to use acks=all, but {place} seems to use less; if so, pass --set acks=N.")
+            format!("Producers use acks=all, although {place} seems to use less; if that applies, pass --set acks=N.")
         }
         None => format!(
             "Producers use acks={acks}, since no client file sets it{older}; pass one that does, or --set acks=N."
