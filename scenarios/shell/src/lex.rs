@@ -479,6 +479,15 @@ impl Lexer {
                     Some('t') => text.push('\t'),
                     Some('r') => text.push('\r'),
                     Some(c @ ('\\' | '\'' | '"')) => text.push(c),
+                    Some(first @ '0'..='7') => {
+                        let mut code = first.to_digit(8).unwrap_or_default();
+                        for _ in 0..2 {
+                            let Some(digit) = self.peek(0).and_then(|c| c.to_digit(8)) else { break };
+                            code = code * 8 + digit;
+                            self.next();
+                        }
+                        text.extend(char::from_u32(code));
+                    }
                     other => text.extend(['\\'].into_iter().chain(other)),
                 },
                 Some(c) => text.push(c),

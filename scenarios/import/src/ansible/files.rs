@@ -55,7 +55,7 @@ pub(super) fn is_play(item: &Node) -> bool {
 }
 
 /// Hosts and variables as loaded from the files, before expansion.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Loaded {
     pub(crate) inventory: Inventory,
     /// Variables found in Ansible's default locations, by file path.

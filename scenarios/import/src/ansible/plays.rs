@@ -76,6 +76,10 @@ pub(super) struct PlaybookRunner<'a, 'm> {
     pub(super) deployment: Deployment<'static>,
     /// Whether facts or files were added since the variables were last expanded.
     pub(super) is_stale: bool,
+    /// The undecided conditions under which tasks have set variables.
+    pub(super) guesses: BTreeSet<Origin>,
+    /// Those of them that this run takes to be false.
+    pub(super) declined: BTreeSet<Origin>,
     for_roles: Option<String>,
     renewals: usize,
 }
@@ -83,7 +87,8 @@ pub(super) struct PlaybookRunner<'a, 'm> {
 impl<'a, 'm> PlaybookRunner<'a, 'm> {
     pub(super) fn new(loaded: &'a mut Loaded, machines: &'a mut Machines<'m>, files: &'a Files<'a>) -> Self {
         let deployment = Deployment::for_roles(loaded, &[]);
-        Self { loaded, machines, files, deployment, is_stale: false, for_roles: None, renewals: 0 }
+        let (guesses, declined) = (BTreeSet::new(), BTreeSet::new());
+        Self { loaded, machines, files, deployment, is_stale: false, guesses, declined, for_roles: None, renewals: 0 }
     }
 
     /// Reloads the variables for the scope's role if they are stale.

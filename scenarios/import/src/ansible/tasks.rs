@@ -184,6 +184,13 @@ impl PlaybookRunner<'_, '_> {
 
         let origin = &task.origin;
         let path = arguments.path();
+        if let Some(guess) = self.machines.guess.as_ref().filter(|_| matches!(*module, "set_fact" | "include_vars")) {
+            self.guesses.insert(guess.clone());
+            if self.declined.contains(guess) {
+                return;
+            }
+        }
+
         match *module {
             "set_fact" => {
                 let value = |value: &Value| resolved(&self.deployment.environment, value, context);
@@ -293,7 +300,11 @@ impl PlaybookRunner<'_, '_> {
         }
         let is_relevant =
             [".properties", ".cfg", ".sh", ".py", "sed ", "perl "].iter().any(|part| script.contains(part));
-        if is_relevant || *module == "script" || setup::names_a_deciding_key(&script) {
+        let mut programs = script.split([';', '&', '|', '\n']).filter_map(|command| {
+            command.split_whitespace().find(|word| *word != "sudo" && !word.contains('=') && !word.starts_with('-'))
+        });
+        let is_users = programs.any(|it| shell::is_users_program(it) || it == "dockerize" || it.contains("python"));
+        if is_relevant || is_users || *module == "script" || setup::names_a_deciding_key(&script) {
             self.install_fallback(call);
             shell::follow(self.machines, host, &script, origin);
         }

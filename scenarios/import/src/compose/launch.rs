@@ -41,6 +41,10 @@ impl Reader<'_, '_> {
             mounts.push(Mount { target, content });
         }
 
+        let hooks = layers.iter().find_map(|node| node.get("post_start")).map(Node::items).unwrap_or_default();
+        let commands = hooks.iter().filter_map(|hook| hook.get("command"));
+        let post_start = commands.map(|command| self.argv(command, &mut supplied)).collect();
+
         let main = Process {
             words,
             environment: environment.to_vec(),
@@ -49,10 +53,11 @@ impl Reader<'_, '_> {
             supplied,
             dir: text("working_dir").or_else(|| Some(built?.file.dir.clone())).unwrap_or_default(),
             mounts,
+            empty_dirs: Vec::new(),
         };
         let build = built.map(|built| built.file.steps.clone()).unwrap_or_default();
         let has_known_image = built.is_some_and(|built| !built.has_own_base());
-        Launch { build, main, is_whole, has_known_image, ..Launch::default() }
+        Launch { build, main, post_start, is_whole, has_known_image, ..Launch::default() }
     }
 
     /// Returns the words of `command` or `entrypoint`. Adds the host's variables in them to `supplied`.

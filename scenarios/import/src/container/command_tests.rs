@@ -184,3 +184,134 @@ fn a_script_writes_the_file_of_a_zookeeper_server() {
                 kafka: {image: 'confluentinc/cp-kafka:7.3.2', environment: {KAFKA_ZOOKEEPER_CONNECT: zk}}\n";
     assert_eq!(read(text, &[("start.sh", script)]).cluster.zookeeper.config.tick_time, 1500);
 }
+
+/// Returns the minimum ISR of the first broker, or `None` if anything is unread.
+fn certain_min_isr(imported: &ImportedCluster) -> Option<u32> {
+    (!has_remark(imported, "unread: ")).then(|| min_isr(imported)[0])
+}
+
+const VARIABLES: &str = "KAFKA_ZOOKEEPER_CONNECT: zk, KAFKA_MIN_INSYNC_REPLICAS: 2";
+const CONFLUENT: &str = "confluentinc/cp-kafka:7.3.2";
+
+#[test]
+fn a_script_that_an_entry_point_runs_leaves_what_it_changes_unread() {
+    const BITNAMI: &str = "bitnami/kafka:2.8.1";
+    let lowers = "sed -i s/replicas=2/replicas=1/ $KAFKA_CONF_FILE";
+    let creates = "kafka-topics.sh --create --topic a &";
+    for (image, target, script, expected) in [
+        (BITNAMI, "/docker-entrypoint-initdb.d/a.sh", Some(lowers), None),
+        (BITNAMI, "/docker-entrypoint-initdb.d/a.sh", None, None),
+        (BITNAMI, "/docker-entrypoint-initdb.d", None, None),
+        (BITNAMI, "/docker-entrypoint-initdb.d/a.sh", Some(creates), Some(2)),
+        (BITNAMI, "/opt/bitnami/scripts/kafka/run.sh", Some(lowers), None),
+        (CONFLUENT, "/etc/confluent/docker/configure", Some("true"), None),
+        (CONFLUENT, "/etc/confluent/docker/ensure", Some("echo ready"), Some(2)),
+        (CONFLUENT, "/etc/confluent/docker/ensure", Some("sed -i /insync/d /etc/kafka/kafka.properties"), None),
+        (CONFLUENT, "/etc/confluent/docker/bash-config", Some("unset KAFKA_MIN_INSYNC_REPLICAS"), None),
+        (
+            CONFLUENT,
+            "/etc/confluent/docker/run",
+            Some("#!/bin/sh\ncd /etc\n/etc/confluent/docker/configure\nexec /etc/confluent/docker/launch"),
+            Some(2),
+        ),
+        (CONFLUENT, "/etc/confluent/docker/log4j.properties.template", Some("a=b"), Some(2)),
+        ("apache/kafka:3.7.0", "/etc/kafka/docker/launch", Some("true"), None),
+    ] {
+        let service = format!("image: {image}\nenvironment: {{{VARIABLES}}}\nvolumes: ['./a.sh:{target}']");
+        let imported = read(&compose(&service), &Vec::from_iter(script.map(|script| ("a.sh", script))));
+        assert_eq!(certain_min_isr(&imported), expected, "{target} {script:?}");
+    }
+
+    for (edit, expected) in [("s/replicas=2/replicas=1/", None), ("s/9092/9093/", Some(2))] {
+        let script = format!("sed -i {edit} /opt/kafka/config/server.properties");
+        let image = "image: wurstmeister/kafka:2.13-2.8.1";
+        let service = format!("{image}\nenvironment: {{{VARIABLES}, CUSTOM_INIT_SCRIPT: {script}}}");
+        assert_eq!(certain_min_isr(&read(&compose(&service), &[])), expected, "{edit}");
+
+        let pod = format!(
+            "containers:\n- {image}\n  lifecycle: {{postStart: {{exec: {{command: [sh, -c, {script}]}}}}}}\n  \
+             env: [{{name: KAFKA_ZOOKEEPER_CONNECT, value: zk}}, {{name: KAFKA_MIN_INSYNC_REPLICAS, value: '2'}}]"
+        );
+        assert_eq!(certain_min_isr(&read(&stateful_set(&pod), &[])), expected, "{edit}");
+    }
+}
+
+#[test]
+fn confluents_launch_uses_the_file_that_configure_has_written() {
+    const CONFIGURE: &str = "/etc/confluent/docker/configure";
+    const FILE: &str = "/etc/kafka/kafka.properties";
+    for (script, expected) in [
+        (format!("{CONFIGURE}; export KAFKA_MIN_INSYNC_REPLICAS=3"), Some(2)),
+        (format!("export KAFKA_MIN_INSYNC_REPLICAS=3; {CONFIGURE}"), Some(3)),
+        (format!("echo min.insync.replicas=3 >> {FILE}; {CONFIGURE}"), Some(2)),
+        (format!("{CONFIGURE}; sed -i s/replicas=2/replicas=1/ {FILE}"), Some(1)),
+        (format!("{CONFIGURE}; sed -i /insync/d {FILE}"), Some(1)),
+        (format!("/opt/edit.sh; {CONFIGURE}"), None),
+        ("true".to_owned(), None),
+    ] {
+        let command = format!("sh -c '{script}; /etc/confluent/docker/launch'");
+        let service = format!("image: {CONFLUENT}\nenvironment: {{{VARIABLES}}}\ncommand: {command}");
+        assert_eq!(certain_min_isr(&read(&compose(&service), &[])), expected, "{script}");
+    }
+}
+
+#[test]
+fn a_changed_copy_of_wurstmeisters_entry_point_is_run() {
+    let script = "#!/bin/bash\nF=/opt/kafka/config/server.properties\nfor VAR in $(env); do\n\
+                  env_var=${VAR%%=*}; kafka_name=$(echo $env_var | tr _ .); echo \"$kafka_name=${!env_var}\" >> $F\n\
+                  done\nsed -i /insync/d $F\nexec kafka-server-start.sh $F";
+    let dockerfile = "FROM debian\nCOPY start-kafka.sh /usr/bin/\nCMD [\"start-kafka.sh\"]\n";
+    let service = format!("build: .\nenvironment: {{{VARIABLES}}}");
+    let imported = read(&compose(&service), &[("Dockerfile", dockerfile), ("start-kafka.sh", script)]);
+    assert_eq!(certain_min_isr(&imported), None);
+}
+
+/// Returns a StatefulSet whose init container runs `script` on a ConfigMap's file, as Bitnami's chart does.
+fn with_init_script(name: &str, file: &str, script: &str, secret: &str) -> String {
+    let pod = format!(
+        "volumes: [{{name: base, configMap: {{name: base}}}}, {{name: out, emptyDir: {{}}}}, {{name: more, {secret}}}]
+initContainers:
+- volumeMounts: [{{name: base, mountPath: /in}}, {{name: out, mountPath: /out}}, {{name: more, mountPath: /more}}]
+  command: [bash, /in/init.sh]
+containers:
+- image: bitnami/{name}
+  volumeMounts: [{{name: out, mountPath: /opt/bitnami/config}}]"
+    );
+    let script = indented(&format!("cp /in/server.properties /out/\nF=/out/server.properties\n{script}"), 4);
+    let data = format!("  server.properties: |\n{}  init.sh: |\n{script}", indented(file, 4));
+    format!("{}---\nkind: ConfigMap\nmetadata: {{name: base}}\ndata:\n{data}", stateful_set(&pod))
+}
+
+#[test]
+fn the_idioms_of_bitnamis_init_script_leave_the_settings_read() {
+    let script = r#"ID=$(($(echo $HOSTNAME | rev | cut -d- -f 1 | rev) + 100)); del=$'\001'
+if grep -q "^[#\\s]*broker.id\s*=.*" $F; then
+  result="$(sed "s${del}^[#\\s]*broker.id\s*=.*${del}broker.id=$ID${del}g" $F)"; echo "$result" > $F
+fi
+if [ -f /more/secret.properties ]; then cat /more/secret.properties >> $F; fi"#;
+    let read = |more| read(&with_init_script("kafka:3.6.0", &format!("#broker.id=\n{BASE}"), script, more), &[]);
+    assert_eq!(shape(&read("emptyDir: {}")), "100@kafka-0 101@kafka-1 | 1@zk | 1");
+    assert_eq!(certain_min_isr(&read("emptyDir: {}")), Some(1));
+    assert_eq!(certain_min_isr(&read("secret: {secretName: more}")), None);
+}
+
+#[test]
+fn a_zookeeper_server_keeps_its_name_if_a_script_only_qualifies_it() {
+    let file =
+        "dataDir=/data\ninitLimit=5\nsyncLimit=2\nserver.1=kafka-0.set:2888:3888\nserver.2=kafka-1.set:2888:3888\n";
+    let broker = format!("containers: [{{image: '{CONFLUENT}', env: [{{name: KAFKA_ZOOKEEPER_CONNECT, value: zk}}]}}]");
+    let broker = stateful_set(&broker).replace("name: kafka}", "name: broker}");
+    for domain in ["default.svc.cluster.local", "$(dnsdomainname)"] {
+        let script = format!("sed -i s/.set:/.set.{domain}:/ $F");
+        let servers = with_init_script("zookeeper:3.8", file, &script, "emptyDir: {}");
+        let shape = shape(&read(&format!("{}---\n{broker}", servers.replace("server.properties", "zoo.cfg")), &[]));
+        assert!(shape.contains("| 1@kafka-0.set 2@kafka-1.set |"), "{shape}");
+    }
+}
+
+#[test]
+fn the_functions_of_bitnamis_library_edit_the_file() {
+    let script = ". /opt/bitnami/scripts/libkafka.sh; KAFKA_CONF_FILE=$F\n\
+                  kafka_server_conf_set min.insync.replicas 7; replace_in_file $F '(replicas)=7' '\\1=2'";
+    assert_eq!(certain_min_isr(&read(&with_init_script("kafka:3.6.0", BASE, script, "emptyDir: {}"), &[])), Some(2));
+}

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_shell::is_name_char;
 
 use super::launch::{Content, Mount};
-use crate::census::statements::Setting;
 use crate::compose::project::{normal, sibling_path};
 use crate::compose::variables::{Variables, fill};
 use crate::setup::shell::fits;
@@ -168,11 +167,28 @@ impl<'a> Finder<'a> {
 }
 
 /// Returns whether a file is a copy of the entry point of `wurstmeister/kafka`, which many projects build themselves.
-/// It writes each `KAFKA_` variable to the broker's file, and is left to the image unless it has settings of its own.
+/// It writes each `KAFKA_` variable to the broker's file, and is left to the image. A changed copy runs as any script.
 fn is_wurstmeisters(path: &str, text: &str) -> bool {
+    /// FNV-1a sums of `start-kafka.sh` in `wurstmeister/kafka-docker` since March 2018, without idle lines and spaces.
+    const VERSIONS: [u64; 9] = [
+        0x06e6_601a_0f28_4fdc,
+        0x97a5_7904_dbb5_440c,
+        0x8348_a22e_0d0b_4430,
+        0x9d38_b06e_fdc5_3930,
+        0xf821_a636_9121_b2c9,
+        0xb653_5936_6933_0660,
+        0xd73d_db54_01ff_5df5,
+        0x45ba_3ec4_0e49_b806,
+        0xba85_3232_36ca_9ca7,
+    ];
+    let is_idle = |line: &str| {
+        let is_plain = !line.contains(['>', '|', ';', '&', '(', '`', '{']);
+        line.starts_with('#') || is_plain && (line.starts_with("echo ") || line.starts_with("sleep "))
+    };
+    let code = text.lines().filter(|line| !is_idle(line.trim())).flat_map(str::bytes);
+    let add = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     paths::name(path) == "start-kafka.sh"
-        && ["$(env)", "kafka_name=", "${!env_var}"].iter().all(|part| text.contains(part))
-        && !Setting::OF_BROKERS.iter().any(|setting| text.replace('_', ".").to_lowercase().contains(setting.property()))
+        && VERSIONS.contains(&code.filter(|byte| !byte.is_ascii_whitespace()).fold(0xcbf2_9ce4_8422_2325, add))
 }
 
 /// Returns whether a file of this name may be a script, or may hold a server's settings.

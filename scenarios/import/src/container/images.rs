@@ -163,6 +163,41 @@ impl Image {
         self.is_of("wurstmeister") || self.is_of("debezium")
     }
 
+    /// Returns the image's entry point, followed by the files with which it turns variables into settings.
+    pub(super) fn scripts(&self) -> &'static [&'static str] {
+        if self.is_confluent() {
+            &[
+                "/etc/confluent/docker/run",
+                "/etc/confluent/docker/configure",
+                "/etc/confluent/docker/launch",
+                "/etc/confluent/docker/kafka.properties.template",
+            ]
+        } else if self.is_apache_kafka() {
+            &[
+                "/etc/kafka/docker/run",
+                "/etc/kafka/docker/configureDefaults",
+                "/etc/kafka/docker/configure",
+                "/etc/kafka/docker/launch",
+            ]
+        } else if self.is_of("bitnami") {
+            &[
+                "/opt/bitnami/scripts/kafka/entrypoint.sh",
+                "/opt/bitnami/scripts/kafka/setup.sh",
+                "/opt/bitnami/scripts/kafka/run.sh",
+                "/opt/bitnami/scripts/kafka-env.sh",
+                "/opt/bitnami/scripts/libkafka.sh",
+                "/entrypoint.sh",
+                "/run.sh",
+            ]
+        } else if self.is_of("wurstmeister") {
+            &["/usr/bin/start-kafka.sh"]
+        } else if self.is_of("debezium") {
+            &["/docker-entrypoint.sh"]
+        } else {
+            &[]
+        }
+    }
+
     /// Whether the entry point that `argv` starts may take the server's settings from the file at `path`.
     pub(super) fn reads(&self, path: &str, argv: &[String]) -> bool {
         if self.is_confluent() {

@@ -10,6 +10,8 @@ pub(crate) struct Launch {
     /// The pod's init containers.
     pub(crate) init: Vec<Process>,
     pub(crate) main: Process,
+    /// The commands of the hooks that run while the container starts.
+    pub(crate) post_start: Vec<Vec<Word>>,
     /// Whether `main` is the whole command, so that no unknown entry point runs before it.
     pub(crate) is_whole: bool,
     /// Whether the image's own variables are known, from its Dockerfile or because it is a well-known one.
@@ -43,6 +45,8 @@ pub(crate) struct Process {
     /// The working directory; empty if only the image knows it.
     pub(crate) dir: String,
     pub(crate) mounts: Vec<Mount>,
+    /// The mounted directories that are certainly empty when it starts.
+    pub(crate) empty_dirs: Vec<String>,
 }
 
 /// An argument of a program. It may be a whole script.

@@ -7,14 +7,17 @@
 //! - [`command`] recognises the programs in a command.
 //! - [`launch`] describes a container's commands and mounts, and [`files`] finds the files that the commands use.
 //! - [`run`] runs the commands in the interpreter, and [`outcome`] turns the result into the server's settings.
+//! - [`hooks`] covers the scripts that an entry point or the kubelet runs, and [`confluent`] the step `configure`.
 //! - [`zookeeper_variables`] translates environment variables to lines of `zoo.cfg`.
 
 pub(crate) mod built;
 pub(crate) mod command;
 #[cfg(test)]
 mod command_tests;
+mod confluent;
 mod dockerfile;
 mod files;
+mod hooks;
 #[cfg(test)]
 mod image_tests;
 pub(crate) mod images;
@@ -37,7 +40,7 @@ use self::launch::Launch;
 use self::outcome::Outcome;
 use self::zookeeper_variables::{camel_case, server_line};
 use super::properties::Property;
-use super::{Beside, Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written};
+use super::{Beside, Findings, Kind, MAX_REPLICAS, Note, Place, kind, kind_as_written};
 use crate::assemble::kraft;
 use crate::assemble::several::File;
 use crate::census::statements::Setting;
@@ -68,6 +71,8 @@ pub(super) struct Container {
     pub(super) outcomes: Rc<[Outcome]>,
     /// The one of `outcomes` that `environment` and `mounted` reflect.
     pub(super) outcome: Outcome,
+    /// The settings that its hooks leave unread.
+    pub(super) hook_notes: Vec<Note>,
     /// Whether `command` replaces the image's entry point.
     pub(super) replaces_entry: bool,
     /// The user's file that is mounted as the process's configuration, if any.
@@ -461,7 +466,11 @@ fn list_ensemble(containers: &[Container], servers: &mut [Source], findings: &mu
         } else if names.len() == 1 {
             continue;
         }
-        listed.extend(names.into_iter().map(|name| (format!("{name}:2888:3888"), container.line)));
+        for name in &names {
+            // Faults refer to hosts by name, so a pod keeps the one that its file had before a script replaced the list.
+            let given = container.outcome.listed_hosts.iter().find(|host| host.split('.').next() == Some(name));
+            listed.push((format!("{}:2888:3888", given.unwrap_or(name)), container.line));
+        }
     }
 
     if let Some(first) = built {
@@ -545,7 +554,8 @@ impl Container {
         self.environment.iter().any(|(name, value, _)| names.contains(&name.as_str()) && !value.is_empty())
     }
 
-    /// Whether the container uses the image only for its tools: it overrides the default program and has no listeners.
+    /// Whether the container uses the image only for its tools: it overrides the default program, and either has no
+    /// listeners or evidently runs nothing else.
     pub(super) fn is_tool(&self) -> bool {
         let listens = |(name, value, _): &(String, String, usize)| {
             // The images refuse to start without this variable, but accept any value.
@@ -553,7 +563,8 @@ impl Container {
             name.contains("LISTENERS") && is_address || name.contains("ADVERTISED_HOST")
         };
         let is_tool = command::runs_tool(&self.command) || command::is_shell(&self.command) || self.replaces_entry;
-        is_tool && !self.starts_server() && !self.environment.iter().any(listens)
+        let runs_only_tool = || command::runs_only_tool(&launch::joined(&self.launch.main.words));
+        is_tool && !self.starts_server() && (!self.environment.iter().any(listens) || runs_only_tool())
     }
 
     fn report_unread(&self, line: usize, hidden: Hidden, problem: &str, findings: &mut Findings) {

@@ -7,14 +7,14 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::launch::{Content, Step};
+use super::launch::{Content, Step, Word};
 use super::run::{Run, Runner};
 use super::{Container, Mounted, Replicas, command, programs};
 use crate::census::statements::Setting;
 use crate::properties::Property;
 use crate::properties::source::{Source, has_placeholder};
 use crate::remarks::findings::{Hidden, RACKS};
-use crate::setup::{self, Text, paths, start};
+use crate::setup::{self, Origin, Text, paths, start};
 use crate::{Beside, Findings, ImportError, Kind, Note, NoteKind, Place, kind_of_options};
 
 /// Maximum number of pods of a StatefulSet whose commands run with their own name.
@@ -37,6 +37,8 @@ pub(crate) struct Outcome {
     pub(super) written: Source,
     /// The properties of that file that are still as Kafka ships them, if it started as that file.
     shipped: Option<Vec<Property>>,
+    /// The hosts of the ZooKeeper servers that the mounted file lists before the commands run.
+    pub(super) listed_hosts: Vec<String>,
     notes: Vec<Note>,
     errors: Vec<ImportError>,
 }
@@ -44,13 +46,21 @@ pub(crate) struct Outcome {
 impl Container {
     /// Runs the container's commands, if it may be a server, and applies the outcome for its first replica.
     pub(crate) fn run_commands(&mut self, read_file: Beside<'_>) {
-        if self.launch.is_empty() || !self.may_be_server() {
+        if self.launch.is_empty() && !self.has_hooks() || !self.may_be_server() {
             return;
+        }
+
+        // A script in place of the image's entry point is the container's command.
+        let entry_point = self.image.scripts().first().filter(|path| self.launch.replaces(path));
+        if let Some(path) = entry_point.filter(|_| self.launch.main.words.is_empty() && self.image.is_confluent()) {
+            let word = Word { text: (*path).to_owned(), origin: Origin::new(&self.file, self.line) };
+            Rc::make_mut(&mut self.launch).main.words.push(word);
         }
 
         Rc::make_mut(&mut self.launch).has_known_image |= !self.image.is_own();
         let launch = Rc::clone(&self.launch);
-        let runner = Runner::new(&launch, &self.file, self.line, self.release(), read_file);
+        let file = self.file.clone();
+        let runner = Runner::new(&launch, &file, self.line, self.release(), read_file);
         let mut pods = Vec::new();
         if let Replicas::Ordinals { .. } = self.replicas {
             pods.extend(self.replicas.names(&self.name).into_iter().take(MAX_PODS).map(Some));
@@ -59,8 +69,17 @@ impl Container {
         if pods.is_empty() || pods.len() < self.replicas.count() {
             pods.push(None);
         }
-        self.outcomes = pods.iter().map(|pod| self.outcome(&runner, pod.as_deref())).collect();
-        self.apply(0);
+        let runs = Vec::from_iter(pods.iter().map(|pod| (runner.run(pod.as_deref()), pod.as_deref())));
+        if !launch.is_empty() {
+            self.outcomes = runs.iter().map(|(run, pod)| self.outcome(&runner, run, *pod)).collect();
+            self.apply(0);
+        }
+
+        let mut findings = Findings::default();
+        for (index, (run, pod)) in runs.iter().enumerate() {
+            self.replica(index).report_hooks(&runner, run, *pod, &mut findings);
+        }
+        self.hook_notes = findings.assumptions;
     }
 
     /// Returns the container as its commands leave the replica with this index.
@@ -89,10 +108,9 @@ impl Container {
             || (is_suggested || self.image.program().is_empty()) && !only_runs_tools && !self.is_kafka_companion()
     }
 
-    fn outcome(&self, runner: &Runner<'_>, pod: Option<&str>) -> Outcome {
-        let run = runner.run(pod);
+    fn outcome(&self, runner: &Runner<'_>, run: &Run, pod: Option<&str>) -> Outcome {
         let mut findings = Findings { assumptions: run.remarks.clone(), ..Findings::default() };
-        let mut outcome = Outcome { environment: self.exported(&run), ..Outcome::default() };
+        let mut outcome = Outcome { environment: self.exported(run), ..Outcome::default() };
 
         // A container that starts both servers counts as a broker.
         let is_of_zookeeper = |path: &str, text: &Text| match kind_of_options("", &text.plain()) {
@@ -107,10 +125,11 @@ impl Container {
             outcome.starts = Some(kind);
             self.read_file(kind, &started.text, &mut outcome, &mut findings);
             if outcome.file.is_none() && self.launch.given_file.is_none() && is_understood(&findings.assumptions) {
-                self.report_missing_file(&started.path, run.existing.contains(&started.path), &mut findings);
+                let is_written = run.files.iter().any(|(path, _)| *path == started.path);
+                self.report_missing_file(&started.path, is_written, &mut findings);
             }
         } else {
-            outcome.argv = run.handover.map(|handover| handover.argv).unwrap_or_default();
+            outcome.argv = run.handover.as_ref().map(|handover| handover.argv.clone()).unwrap_or_default();
             let is_read = |(path, text): &&(String, Text)| {
                 is_of_zookeeper(path, text) == is_zookeeper && self.image.reads(path, &outcome.argv)
             };
@@ -142,8 +161,27 @@ impl Container {
 
         for source in outcome.file.iter_mut().map(|(_, source)| source).chain([&mut outcome.written]) {
             settle_servers(source, pod);
+            self.keep_short_names(source);
         }
+
+        let given = self.mounted.iter().flat_map(|mounted| &mounted.source.properties);
+        let servers = given.filter(|property| property.key.starts_with("server."));
+        outcome.listed_hosts = servers.filter_map(|it| Some(it.value.split_once(':')?.0.to_owned())).collect();
         Outcome { notes: findings.assumptions, errors: findings.errors, ..outcome }
+    }
+
+    /// Keeps the mounted file's name for each ZooKeeper server whose address the commands have only qualified, since
+    /// faults refer to the hosts by those names.
+    fn keep_short_names(&self, source: &mut Source) {
+        let Some(mounted) = &self.mounted else { return };
+        for property in source.properties.iter_mut().filter(|property| property.key.starts_with("server.")) {
+            let given = mounted.source.value(&property.key).and_then(|value| value.split_once(':'));
+            if let (Some((short, _)), Some((long, ports))) = (given, property.value.split_once(':'))
+                && long.strip_prefix(short).is_some_and(|domain| domain.starts_with('.'))
+            {
+                property.value = format!("{short}:{ports}");
+            }
+        }
     }
 
     /// Returns the variables at the handover. One that the commands have not changed stays as it is declared.
@@ -285,12 +323,11 @@ impl Container {
     pub(super) fn report_commands(&self, findings: &mut Findings) {
         let is_of_brokers =
             |note: &Note| matches!(note.kind, NoteKind::Unread(Hidden::One(_) | Hidden::Settings | Hidden::Edited(_)));
-        for outcome in self.outcomes.iter() {
-            findings.errors.extend(outcome.errors.iter().cloned());
-            for note in outcome.notes.iter().filter(|note| self.is_broker() || !is_of_brokers(note)) {
-                if !findings.assumptions.contains(note) {
-                    findings.assumptions.push(note.clone());
-                }
+        findings.errors.extend(self.outcomes.iter().flat_map(|outcome| &outcome.errors).cloned());
+        let notes = self.outcomes.iter().flat_map(|outcome| &outcome.notes).chain(&self.hook_notes);
+        for note in notes.filter(|note| self.is_broker() || !is_of_brokers(note)) {
+            if !findings.assumptions.contains(note) {
+                findings.assumptions.push(note.clone());
             }
         }
     }

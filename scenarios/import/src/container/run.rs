@@ -3,18 +3,20 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use super::confluent::{self, CONFIGURE, LAUNCH};
 use super::files::Finder;
 use super::launch::{Content, Launch, Mount, Process, Step, Word, joined};
 use crate::compose::variables::{self, fill};
 use crate::properties::release::Named;
+use crate::remarks::findings::Hidden;
 use crate::setup::start::{self, Handover, Variable};
 use crate::setup::{Machines, Origin, Stored, Text, paths};
-use crate::{Beside, Kind, Note};
+use crate::{Beside, Kind, Note, NoteKind};
 
 /// Ends of the paths with which well-known images configure and start their servers.
 const ENTRY_POINTS: &[&str] = &[
     "/etc/confluent/docker/run",
-    "/etc/confluent/docker/launch",
+    LAUNCH,
     "/etc/kafka/docker/run",
     "start-kafka.sh",
     "start-zookeeper",
@@ -22,9 +24,16 @@ const ENTRY_POINTS: &[&str] = &[
     "docker-entrypoint.sh",
     "/run.sh",
 ];
-/// Steps of Confluent's entry point that a command may call by itself. They write the variables to the server's file
-/// and wait for ZooKeeper, and so count as empty scripts.
-const PREPARATIONS: &[&str] = &["/etc/confluent/docker/configure", "/etc/confluent/docker/ensure"];
+/// Steps of Confluent's entry point that a command may call by itself. They count as empty scripts, since `run` repeats
+/// them, unless the command goes on with `launch`.
+const PREPARATIONS: &[&str] = &[CONFIGURE, "/etc/confluent/docker/ensure"];
+/// The path of Bitnami's library, and equivalents of its two functions with which the chart edits the broker's file.
+const BITNAMI_LIBRARY: (&str, &str) = (
+    "/opt/bitnami/scripts/libkafka.sh",
+    "kafka_server_conf_set() { printf '\\n%s=%s\\n' \"$1\" \"$2\" >> \"$KAFKA_CONF_FILE\"; }; \
+     replace_in_file() { local dialect=-E; [ \"${4:-true}\" = true ] || dialect=-e; \
+     sed -i $dialect \"s\u{1}$2\u{1}$3\u{1}g\" \"$1\"; }",
+);
 /// Words in the names of other programs that may start a server.
 const LAUNCHERS: &[&str] = &["/", ".sh", "kafka", "zk", "zoo", "start", "run", "launch", "entry", "supervisor", "java"];
 /// Parts of the names of variables that the shell, a base image or the platform may set. An id may also have been
@@ -35,7 +44,7 @@ const OF_SYSTEM: &[&str] =
 const WRAPPERS: &[&str] = &["tini", "dumb-init", "__cacert_entrypoint.sh"];
 
 /// Files by their paths.
-type Files = Vec<(String, Text)>;
+pub(super) type Files = Vec<(String, Text)>;
 
 /// The state in which the commands leave a container.
 pub(super) struct Run {
@@ -43,10 +52,10 @@ pub(super) struct Run {
     pub(super) started: Vec<Stored>,
     /// The files that the commands have changed, with the latest last.
     pub(super) changed: Files,
+    /// All files, as the commands have left them.
+    pub(super) files: Files,
     /// The doubts about the files that no command has named.
     pub(super) unnamed: Text,
-    /// The paths of all files that are known to exist.
-    pub(super) existing: Vec<String>,
     /// The variables with which the container's own command started.
     pub(super) environment: Vec<Variable>,
     pub(super) handover: Option<Handover>,
@@ -97,6 +106,9 @@ impl<'a> Runner<'a> {
         for (_, script) in &launch.given_scripts {
             finder.scan(script);
         }
+        for text in launch.hook_texts() {
+            finder.scan(&text);
+        }
         finder.follow(&mounts);
 
         let origin = Origin::new(file, line);
@@ -121,7 +133,7 @@ impl<'a> Runner<'a> {
                         replace(&mut self.built, path.clone(), text.clone());
                         replace(&mut self.image, path, text);
                     }
-                    self.image.retain(|(path, _)| run.existing.contains(path));
+                    self.image.retain(|(path, _)| run.files.iter().any(|(own, _)| own == path));
                     self.build_remarks.extend(run.remarks);
                 }
                 Step::Run(_) => {}
@@ -138,8 +150,9 @@ impl<'a> Runner<'a> {
     pub(super) fn run(&self, pod: Option<&str>) -> Run {
         let mut volumes = Volumes::default();
         let mut remarks = Vec::new();
+        let library = (BITNAMI_LIBRARY.0.to_owned(), Text::written(BITNAMI_LIBRARY.1, &self.origin));
         for process in &self.launch.init {
-            let files = self.mounted(process, &volumes, Vec::new());
+            let files = self.mounted(process, &volumes, vec![library.clone()]);
             let run = self.execute(process, &[], &files, pod, &|_| false);
             volumes.keep(process, run.changed);
             remarks.extend(run.remarks);
@@ -185,6 +198,10 @@ impl<'a> Runner<'a> {
             }
             ENTRY_POINTS.iter().any(|end| program.ends_with(end)) && is_of_image(program)
         });
+        if run.handover.as_ref().is_some_and(|handover| handover.argv.first().is_some_and(|program| program == LAUNCH))
+        {
+            return self.configure_and_launch(first, files, pod, run);
+        }
         if run.handover.is_some() || !run.started.is_empty() {
             return run;
         }
@@ -194,6 +211,30 @@ impl<'a> Runner<'a> {
             Some(last) => self.execute(main, first, files, pod, &|program| program == last),
             None => run,
         }
+    }
+
+    /// Repeats a run that has ended with Confluent's `launch`, with the file that `configure` writes on the way.
+    fn configure_and_launch(&self, first: &[(&str, Origin)], files: &Files, pod: Option<&str>, mut run: Run) -> Run {
+        let main = &self.launch.main;
+        let early = self.execute(main, first, files, pod, &|program| [CONFIGURE, LAUNCH].contains(&program));
+        let Some(early) = early.handover.filter(|handover| handover.argv.first().is_some_and(|it| it == CONFIGURE))
+        else {
+            let text = "`launch` runs without `configure`, so the variables may not reach the server".to_owned();
+            let kind = NoteKind::Unread(Hidden::Edited(None));
+            run.remarks.push(Note { kind, file: self.origin.file.to_string(), line: self.origin.line, text });
+            return run;
+        };
+
+        let mut files = files.clone();
+        replace(&mut files, CONFIGURE.to_owned(), confluent::script(&early.environment, &self.origin));
+        let mut run = self.execute(main, first, &files, pod, &|program| program == LAUNCH);
+        confluent::settle(&mut run, early.environment);
+        run
+    }
+
+    /// Runs a hook to its end.
+    pub(super) fn run_hook(&self, hook: &Process, files: &Files, pod: Option<&str>) -> Run {
+        self.execute(hook, &[], files, pod, &|_| false)
     }
 
     /// Adds the files of a process's mounts to those of its image.
@@ -229,6 +270,7 @@ impl<'a> Runner<'a> {
             let kind = crate::kind_of_options(name, text).unwrap_or(Kind::Broker);
             machines.install_fallback("", kind, Text::standing(text, &Origin::new(name, 1)));
         }
+        machines.empty_dirs.clone_from(&process.empty_dirs);
         for (path, text) in files {
             start::place(&mut machines, path, text.clone());
         }
@@ -253,14 +295,14 @@ impl<'a> Runner<'a> {
         let handover = start::run(&mut machines, &launch, &processes);
 
         let mut changed = start::written(&machines);
-        let existing = changed.iter().map(|(path, _)| path.clone()).collect();
+        let left = changed.clone();
         changed.retain(|file| !files.contains(file));
         let unnamed = start::unnamed(&machines);
         Run {
             started: start::started(&machines),
             changed,
             unnamed,
-            existing,
+            files: left,
             environment,
             handover,
             remarks: machines.remarks,

@@ -18,15 +18,34 @@ pub(super) struct Pod<'a> {
 
 impl Pod<'_> {
     pub(super) fn launch(&self, container: &Node) -> Launch {
-        let mut init = Vec::from_iter(items(self.spec, "initContainers").iter().map(|init| self.process(init)));
+        let all = items(self.spec, "initContainers");
+        let process =
+            |(index, init)| Process { empty_dirs: self.empty_dirs(init, &all[..index]), ..self.process(init) };
+        let mut init = Vec::from_iter(all.iter().enumerate().map(process));
         // An init container leaves nothing behind but the files in its volumes.
         init.retain(|process| process.mounts.iter().any(|mount| matches!(mount.content, Content::Volume { .. })));
+
+        let hook = container.get("lifecycle").and_then(|hooks| hooks.get("postStart")?.get("exec"));
+        let word =
+            |node: &Node| Some(Word { text: node.scalar()?.to_owned(), origin: Origin::new(self.file, node.at.line) });
         Launch {
             init,
+            post_start: Vec::from_iter(hook.map(|hook| items(hook, "command").iter().filter_map(word).collect())),
             main: self.process(container),
             is_whole: container.get("command").is_some(),
             ..Launch::default()
         }
+    }
+
+    /// Returns the paths of a container's `emptyDir` volumes that none of the `earlier` containers has mounted.
+    fn empty_dirs(&self, container: &Node, earlier: &[Node]) -> Vec<String> {
+        let is_empty = |mount: &&Node| {
+            let is_same = |other: &Node| other.text("name") == mount.text("name");
+            items(self.spec, "volumes").iter().any(|volume| is_same(volume) && volume.get("emptyDir").is_some())
+                && !earlier.iter().flat_map(|other| items(other, "volumeMounts")).any(is_same)
+        };
+        let mounts = items(container, "volumeMounts").iter().filter(is_empty);
+        mounts.filter_map(|mount| Some(paths::within("/", mount.text("mountPath")?))).collect()
     }
 
     fn process(&self, container: &Node) -> Process {
@@ -58,6 +77,7 @@ impl Pod<'_> {
             supplied: of_field("metadata.namespace").map(|name| (name, namespace.to_owned())).collect(),
             dir: container.text("workingDir").unwrap_or_default().to_owned(),
             mounts: items(container, "volumeMounts").iter().flat_map(|mount| self.mounts(mount)).collect(),
+            empty_dirs: Vec::new(),
         }
     }
 

@@ -147,6 +147,10 @@ impl Text {
         let mut open = Vec::new();
         for (index, doubt) in self.doubts.iter().enumerate() {
             let mut doubt = doubt.clone();
+            // A rack that the file states may be a default, which the edit replaces on each host.
+            if doubt.keys.is_superset(&settings()) && self.lines.iter().any(|line| key(&line.text) == RACK) {
+                doubt.keys.insert(RACK);
+            }
             doubt.keys.retain(|own| !self.lines.iter().any(|line| line.settles > index && key(&line.text) == *own));
             open.push(doubt);
         }
@@ -169,6 +173,18 @@ impl Text {
     /// Doubts the keys in which the text differs from `other`, which the real host may have instead.
     pub(super) fn doubt_differences(&mut self, other: &Self, origin: &Origin, what: impl Display) {
         let keys = differing(self, other);
+        if !keys.is_empty() {
+            self.doubt(Doubt::new(keys, origin, what));
+        }
+    }
+
+    /// Like [`Self::doubt_differences`], for a run in which a variable was not set. A list of servers that is unknown
+    /// there comes from a template that would have failed.
+    pub(crate) fn doubt_other_values(&mut self, other: &Self, origin: &Origin, what: &str) {
+        let others = values(other);
+        let is_undefined = |key| others.get(key).is_some_and(|value| value.contains(['$', '{']));
+        let mut keys = differing(self, other);
+        keys.retain(|key| !LAYOUT.contains(key) || !is_undefined(*key));
         if !keys.is_empty() {
             self.doubt(Doubt::new(keys, origin, what));
         }

@@ -270,3 +270,22 @@ fn a_playbook_without_effect_is_reported() {
     let found = clusters(&files, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1;
     assert_has_remark(&found, "site.yml:1: skipping this file: not valid YAML");
 }
+
+#[test]
+fn a_task_that_may_change_a_setting_indirectly_leaves_it_unread() {
+    let write =
+        "- copy: {dest: /etc/kafka/server.properties, content: \"zookeeper.connect=z1\\nmin.insync.replicas={{ n }}\"}";
+    for (before, after, is_unread) in [
+        ("- {set_fact: {isr: 2}, when: probe.rc == 0}", "", true),
+        ("- {set_fact: {isr: 1}, when: probe.rc == 0}", "", false),
+        ("- {set_fact: {other: 2}, when: probe.rc == 0}", "", false),
+        ("- {set_fact: {isr: 2}}", "", false),
+        ("", "- command: /opt/bin/render", true),
+        ("", "- command: /usr/bin/systemctl daemon-reload", false),
+    ] {
+        let tasks = [before, "- set_fact: {n: '{{ isr }}'}", write, after].join("\n  ");
+        let playbook = format!("- hosts: all:!zoo:!m1\n  vars: {{isr: 1}}\n  tasks:\n  {tasks}\n");
+        let remarks = read(&[INVENTORY, ("site.yml", &playbook)], &[]).remarks();
+        assert_eq!(remarks.iter().any(|it| it.contains("unread: ")), is_unread, "{before}{after}: {remarks:#?}");
+    }
+}

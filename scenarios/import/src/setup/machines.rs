@@ -57,6 +57,8 @@ pub(crate) struct Machines<'a> {
     pub(super) pending: Vec<(String, String, Doubt)>,
     /// Pairs of paths that `ln` has made one file, each with its host.
     pub(super) links: Vec<(String, [String; 2])>,
+    /// Directories that hold no files but the stored ones.
+    pub(crate) empty_dirs: Vec<String>,
     pub(crate) kafka: Option<Named>,
     pub(crate) zookeeper: Option<ZooKeeperRelease>,
     pub(super) steps: usize,
@@ -77,6 +79,7 @@ impl<'a> Machines<'a> {
             branch: None,
             pending: Vec::new(),
             links: Vec::new(),
+            empty_dirs: Vec::new(),
             kafka: None,
             zookeeper: None,
             steps: 0,
@@ -153,6 +156,15 @@ impl<'a> Machines<'a> {
             Some(file) => self.has(host, path) && !paths::are_far_apart(&file.path, path),
             None => self.named.iter().any(|(file, _)| common_suffix_len(file, path).is_some()),
         }
+    }
+
+    /// Returns whether there is certainly no file at `path`.
+    pub(super) fn lacks(&self, host: &str, path: &str) -> bool {
+        let dir = path.rsplit_once('/').map_or("", |(dir, _)| dir);
+        self.empty_dirs.iter().any(|own| own == dir)
+            && !paths::is_uncertain(path)
+            && !self.has(host, path)
+            && !self.pending.iter().any(|(_, pattern, _)| paths::may_be(pattern, path))
     }
 
     /// Returns the user's file that corresponds to a path on a host. `by` is the command that refers to it.

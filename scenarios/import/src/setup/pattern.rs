@@ -63,6 +63,8 @@ impl Pattern {
     /// Like [`Self::new`], for `sed` and `grep`, in which Python's classes, lazy quantifiers and lookarounds mean
     /// something else.
     pub(super) fn posix(text: &str, dialect: Dialect) -> Option<Self> {
+        // In a bracket, `\s` is a backslash and an `s`. Bitnami's scripts look for every key with this prefix.
+        let text = &text.replace(r"^[#\s]", r"^[#\\s]");
         let mut chars = text.chars().peekable();
         let mut is_in_bracket = false;
         while let Some(c) = chars.next() {

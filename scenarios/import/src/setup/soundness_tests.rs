@@ -176,3 +176,44 @@ fn an_unknown_edit_of_zookeeper_leaves_its_servers_unread() {
     assert_eq!(unread("[ -d /big ] && echo server.2=b:2888:3888 >> zoo.cfg"), [(2, Hidden::SERVERS)]);
     assert_eq!(unread("perl -pi -e 's/^dataDir=.*/dataDir=x/' zoo.cfg"), []);
 }
+
+#[test]
+fn an_unknown_program_of_the_user_leaves_all_settings_unread() {
+    check(
+        "all",
+        "
+        ./configure.sh
+        ./kafka-prepare.sh
+        /opt/bin/render
+        /usr/local/bin/prepare
+        render-config
+        python3 gen.py
+        python3 -m gen
+        confd -onetime
+        gomplate --input-dir /templates --output-dir /etc
+        dockerize -template /templates:/etc
+        consul-template -config a.hcl -exec kafka-server-start.sh
+        ",
+    );
+    check(
+        "2",
+        "
+        dockerize -wait tcp://zk:2181
+        /usr/bin/nc -z zk 2181
+        $JAVA_HOME/bin/keytool -list
+        /opt/kafka/bin/kafka-topics.sh --list
+        /usr/bin/python3 -m pip install kazoo
+        ",
+    );
+}
+
+#[test]
+fn an_edit_of_unknown_extent_leaves_a_stated_rack_unread() {
+    let has_unread_rack = |edits: &str| {
+        let (unread, _) = outcome(&format!("{HEAD}{edits}\nkafka-server-start.sh $F"), Kind::Broker);
+        unread.iter().any(|(_, hidden)| *hidden == crate::remarks::findings::RACKS)
+    };
+    assert!(has_unread_rack("echo broker.rack=a >> $F; ./configure.sh"));
+    assert!(!has_unread_rack("./configure.sh; echo broker.rack=a >> $F"));
+    assert!(!has_unread_rack("./configure.sh"));
+}

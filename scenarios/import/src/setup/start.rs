@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use super::doubts::{self, Doubt};
 use super::{Machines, Origin, Stored, Text, shell, shipped};
+use crate::Findings;
 use crate::properties::Property;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
@@ -78,6 +80,28 @@ pub(crate) fn written(machines: &Machines<'_>) -> Vec<(String, Text)> {
 pub(crate) fn unnamed(machines: &Machines<'_>) -> Text {
     let blind = machines.pending.iter().filter(|(_, pattern, _)| pattern == "*");
     Text { doubts: blind.map(|(.., doubt)| doubt.clone()).collect(), ..Text::default() }
+}
+
+/// Reports the deciding settings that the command at `origin` may change, given its files before and after it.
+pub(crate) fn report_changes(files: &[(&Text, &Text)], origin: &Origin, what: &str, findings: &mut Findings) {
+    for (before, after) in files {
+        let mut text = Text { doubts: Vec::new(), ..(*before).clone() };
+        text.doubt(Doubt::new(doubts::differing(before, after), origin, what));
+        doubts::report(&text, findings);
+    }
+}
+
+/// Reports the deciding settings whose variables a script assigns or unsets.
+pub(crate) fn report_variables(script: &Text, what: &str, findings: &mut Findings) {
+    let mut text = Text::default();
+    for line in script.lines.iter().filter(|line| !line.text.trim_start().starts_with('#')) {
+        let is_unset = line.text.contains("unset ");
+        let words = line.text.split([' ', ';', '"', '\'']).filter(|word| word.starts_with("KAFKA_"));
+        for word in words.filter(|word| is_unset || word.contains('=')) {
+            text.doubt(Doubt::new(doubts::named(word), &line.origin, what));
+        }
+    }
+    doubts::report(&text, findings);
 }
 
 /// Removes the properties that are still as the distribution ships them, and returns them.

@@ -93,7 +93,17 @@ impl Shell<'_, '_> {
     ) -> Status {
         let operands: Vec<&str> =
             arguments.iter().map(String::as_str).filter(|word| !word.starts_with('-') || *word == "-").collect();
+        // A program may create files in a directory that it is given or runs in.
+        let is_used = |dir: &str| self.dir.starts_with(dir) || arguments.iter().any(|word| word.contains(dir));
+        self.machines.empty_dirs.retain(|dir| !is_used(dir));
+
         match paths::name(program) {
+            "rev" if arguments.is_empty() => {
+                let text = self.stdin(input);
+                let is_plain = !text.has_gap && text.doubts.is_empty() && is_known(&text.plain());
+                let reversed = text.changed(&self.origin, |_, line| Some(line.chars().rev().collect()));
+                out.concatenate(if is_plain { reversed } else { Text::unknown() });
+            }
             "cat" if operands.len() == arguments.len() => out.concatenate(self.read_all(&operands, input)),
             "cat" => out.has_gap = true,
             "tee" => {
@@ -127,12 +137,17 @@ impl Shell<'_, '_> {
                     self.start(path, &[]);
                 }
             }
-            name if name.ends_with(".sh") || program.contains('/') && self.is_shell_script(program) => {
+            name if name.ends_with(".sh") || self.is_given(program) && self.is_shell_script(program) => {
                 return self.run_script_file(program, arguments, input, out);
             }
             _ => return self.opaque(program, arguments, input, out),
         }
         Some(true)
+    }
+
+    /// Returns whether a program is a path, or a file that was put into a directory of `PATH`.
+    pub(super) fn is_given(&self, program: &str) -> bool {
+        program.contains('/') || self.machines.find(&self.host, program).is_some_and(|it| it.path.contains("bin/"))
     }
 
     /// Returns whether the file at `path` is available and starts like a shell script.

@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use self::branches::{CONDITION, Decisions, Outcome};
+pub(crate) use self::opaque::is_users_program;
 pub(crate) use self::words::open;
 use super::doubts::Doubt;
 use super::start::{Handover, Launch};
@@ -296,6 +297,7 @@ impl Interpreter for Shell<'_, '_> {
 
     fn unary_test(&self, operator: &str, operand: &str) -> Status {
         match operator {
+            "-f" if self.machines.lacks(&self.host, &paths::within(&self.dir, operand)) => Some(false),
             "-f" | "-e" | "-r" | "-d" => {
                 self.machines.exists(&self.host, &paths::within(&self.dir, operand), operator == "-d").then_some(true)
             }

@@ -85,7 +85,18 @@ const READERS: &[&str] = &[
     "printenv",
 ];
 /// Name prefixes of programs that ship with Kafka and ZooKeeper, wait or log.
-const SHIPPED: &[&str] = &["kafka-", "zookeeper-", "connect-", "zkCli", "zkEnv", "wait-for", "log"];
+const SHIPPED: &[&str] = &["zookeeper-", "connect-", "zkCli", "zkEnv", "wait-for", "log"];
+/// Words in the names of Kafka's tools, which start with `kafka-`, and of the usual companions.
+const TOOLS: &str = "acls api client cluster configs console consumer delegation delete dump e2e exporter features \
+    groups health jmx leader log manager metadata mirror offset perf ready reassign replica rest run-class server-stop \
+    storage streams topic transactions verifiable wait";
+/// Directories of the system's programs.
+const SYSTEM: &[&str] = &["/bin", "/sbin", "/usr/bin", "/usr/sbin"];
+/// Words in the paths of programs that are often installed elsewhere, and write no server's configuration.
+const THIRD_PARTY: &[&str] =
+    &["java", "JAVA", "jdk", "jre", "keytool", "openssl", "exporter", "pip", "aws", "curl", "kcat", "kafkacat", "dub"];
+/// Programs that write files from templates, and may then start the server.
+const RENDERERS: &[&str] = &["confd", "consul-template", "gomplate", "envtpl", "tiller", "remco"];
 /// Programs whose purpose is to write the files that their arguments name.
 const EDITORS: &[&str] = &[
     "vi", "vim", "nano", "ed", "ex", "gedit", "emacs", "crudini", "augtool", "patch", "dd", "sponge", "truncate", "yq",
@@ -96,7 +107,7 @@ const FETCHERS: &[&str] = &["wget", "curl", "aws", "gsutil"];
 /// Programs that run a script in another language.
 const INTERPRETERS: &[&str] = &["python", "perl", "ruby", "node", "php", "lua"];
 /// Programs that write files which they find in a directory, an archive or a template.
-const TREE_WRITERS: &[&str] = &["patch", "make", "confd", "consul-template", "ansible-playbook", "run-parts"];
+const TREE_WRITERS: &[&str] = &["patch", "make", "ansible-playbook", "run-parts"];
 /// Parts of the paths of scripts that belong to the system or to an image, and only define variables and functions.
 const LIBRARIES: &[&str] = &[
     "/etc/profile",
@@ -114,7 +125,30 @@ const LIBRARIES: &[&str] = &[
 /// Returns whether a program belongs to Kafka or ZooKeeper, or only waits or logs.
 pub(super) fn is_shipped(name: &str) -> bool {
     let configures = ["setup", "config.", "configure", "init", "env", "properties"].iter().any(|it| name.contains(it));
-    SHIPPED.iter().any(|start| name.starts_with(start)) && !configures
+    let is_tool = name.starts_with("kafka-") && TOOLS.split(' ').any(|word| name.contains(word));
+    (is_tool || SHIPPED.iter().any(|start| name.starts_with(start))) && !configures
+}
+
+/// Returns whether a program's name or path shows that it belongs to the user or writes configuration files.
+pub(crate) fn is_users_program(program: &str) -> bool {
+    let (dir, name) = program.rsplit_once('/').unwrap_or(("", program));
+    let is_elsewhere = !dir.is_empty()
+        && !SYSTEM.contains(&dir)
+        && !(dir.ends_with("bin") && (THIRD_PARTY.iter().any(|word| program.contains(word)) || name.starts_with("zk")));
+    let configures = ["configure", "setup", "render", "template", "-conf"].iter().any(|word| name.contains(word))
+        || name.contains(['.', '_']) && name.contains("conf")
+        || RENDERERS.contains(&name);
+    (is_elsewhere || configures || program.starts_with('/') && dir.is_empty())
+        && !LIBRARIES.iter().any(|part| program.contains(part))
+        && !name.starts_with("dpkg")
+        && !is_shipped(name)
+}
+
+/// Returns whether a program writes files from templates.
+fn renders(name: &str, arguments: &[String]) -> bool {
+    let has = |options: &[&str]| arguments.iter().any(|word| options.contains(&word.trim_start_matches('-')));
+    let has_template = arguments.iter().any(|word| word.trim_start_matches('-').starts_with("template"));
+    RENDERERS.contains(&name) && !has(&["version"]) || name == "dockerize" && has_template
 }
 
 /// Returns whether a word has this single-letter option, alone or among others.
@@ -142,6 +176,7 @@ impl Shell<'_, '_> {
         let is_starter = arguments.iter().any(|word| word.contains("-server-start"));
         match name {
             _ if SILENT.contains(&name) => return None,
+            _ if renders(name, arguments) => self.unknown_script(&format!("`{name}`")),
             _ if READERS.contains(&name) || is_shipped(name) || is_starter => {}
             "find" => self.find(arguments),
             "xargs" => self.xargs(arguments),
@@ -230,16 +265,15 @@ impl Shell<'_, '_> {
         let computes_path = ["${", "environ", "ENV", "getenv", "glob", "join(", "+"].iter().any(|it| all.contains(it));
         let writes = ["open", "write", "system", "subprocess"].iter().any(|it| all.contains(it));
         let is_unknown_code = input.is_some_and(|input| input.has_gap) && arguments.iter().all(|word| word == "-");
-        // A program of the project, rather than one of the system.
-        let is_own =
-            program.contains('/') && !program.contains("bin/") || name.contains(['.', '_']) && name.contains("conf");
-        let configures = name.contains("configure") || name.contains("setup");
+        let module = arguments.windows(2).find(|pair| is_interpreter && pair[0] == "-m").map(|pair| &*pair[1]);
+        let runs_module =
+            module.is_some_and(|it| !["pip", "venv", "ensurepip", "http.server", "json.tool"].contains(&it));
+        let is_stored = self.is_given(program) && self.machines.has(&self.host, program);
         if runs_file
+            || runs_module
             || is_interpreter && (computes_path && writes || is_unknown_code)
             || TREE_WRITERS.contains(&name) && arguments.iter().all(|word| word != "--version")
-            || (is_own || configures)
-                && !LIBRARIES.iter().any(|part| program.contains(part))
-                && !name.starts_with("dpkg")
+            || !is_interpreter && (is_stored || is_users_program(program))
         {
             return self.machines.doubt_matching(&self.host, "*", &doubt);
         }
