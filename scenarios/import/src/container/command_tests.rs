@@ -285,6 +285,7 @@ containers:
 #[test]
 fn the_idioms_of_bitnamis_init_script_leave_the_settings_read() {
     let script = r#"ID=$(($(echo $HOSTNAME | rev | cut -d- -f 1 | rev) + 100)); del=$'\001'
+[[ -f /data/meta.properties ]] && ID=$(own-id)
 if grep -q "^[#\\s]*broker.id\s*=.*" $F; then
   result="$(sed "s${del}^[#\\s]*broker.id\s*=.*${del}broker.id=$ID${del}g" $F)"; echo "$result" > $F
 fi

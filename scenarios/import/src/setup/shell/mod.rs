@@ -322,7 +322,10 @@ impl Interpreter for Shell<'_, '_> {
 
         // Programs are assumed to succeed.
         let is_condition = is_test(previous);
-        let runs = if is_condition { !self.is_idle(next) } else { !or && !self.ends(next) };
+        // The host is assumed to be fresh, so no file has an id from an earlier start.
+        let sets_id = first_word(second).split_once('=').is_some_and(|(name, _)| name.to_lowercase().ends_with("id"));
+        let restores_id = !or && sets_id && tests_file_existence(previous);
+        let runs = if is_condition { !restores_id && !self.is_idle(next) } else { !or && !self.ends(next) };
         if (is_condition || !self.is_assumed_to_succeed) && self.departs(CONDITION, (previous, second)) {
             return if runs { Some(or) } else { self.run(second) };
         }
