@@ -68,6 +68,7 @@ fn chroots_are_clusters_that_a_mirror_can_connect() {
     let import = import_project(&services, &[("conf/flow.properties", &flow("a", "b"))]);
     assert_eq!((sizes(&import), import.scenario().mirrors.len()), (vec![2, 2], 1));
     import.reports("a ZooKeeper ensemble that several clusters share");
+    import.reports("so they do not fail independently");
 
     assert_eq!(sizes(&import_project(&services[..3], &[])), [2, 2]);
     let mistaken = [zookeeper("zk", "zk"), pair("a", 1, "zk:2181/a"), broker("a3", 3, "zk:2181")];

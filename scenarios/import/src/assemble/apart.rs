@@ -11,6 +11,9 @@ use crate::mirror_maker::copies::Replicator;
 use crate::mirror_maker::ends;
 use crate::search::normal;
 
+/// Getter of one of a part's lists of files.
+type FilesOf<'a> = for<'p> fn(&'p mut Part<'a>) -> &'p mut Vec<File<'a>>;
+
 /// The files of one deployment, in normal form.
 pub(crate) type Member = BTreeSet<PathBuf>;
 
@@ -128,7 +131,7 @@ fn split<'a>(files: &Files<'a>, members: &[Member]) -> Vec<Part<'a>> {
             parts.entry(owner).or_default().descriptions.push(*file);
         }
     }
-    let lists: [(_, for<'p> fn(&'p mut Part<'a>) -> &'p mut Vec<File<'a>>); 3] = [
+    let lists: [(_, FilesOf<'a>); 3] = [
         (files.brokers, |part| &mut part.brokers),
         (files.ensembles, |part| &mut part.ensembles),
         (files.deployments, |part| &mut part.deployments),

@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 
 use faultline_scenario::NotSimulated;
+use faultline_scenario::census::Fact;
 
 use super::separate::{Group, ids_clash, is_machine, listed};
 use crate::Findings;
 use crate::properties::source::Source;
+use crate::remarks::findings::Hidden;
 
 const CONNECT: &str = "zookeeper.connect";
 
@@ -52,6 +54,12 @@ pub(super) fn split_chroots(group: Group, are_several: bool, findings: &mut Find
     let place = group.brokers[0].place(CONNECT);
     findings.assume(place, format!("the chroots {names} are separate clusters; each has its own copy of the ensemble"));
     findings.unsimulated(place, NotSimulated::new(CONNECT, "a ZooKeeper ensemble that several clusters share"));
+    if are_several {
+        // A standby with a copy of its own would seem to survive the loss of the ensemble's site.
+        let remedy = "Audit the loss of a host with --survive host-lost, or each cluster without the mirror.";
+        let problem = "the mirrored clusters share a ZooKeeper ensemble, so they do not fail independently";
+        findings.unread(place, Hidden::Facts(&[Fact::Sites], remedy), problem);
+    }
 
     // If brokers have files of their own, none is a template for further brokers.
     let is_counted = parts.len() > firsts.len();
