@@ -103,7 +103,7 @@ fn mirror(dir: &Path, kind: Mirror, [from, to]: [&str; 2]) {
             let service = "services:\n  copy:\n    image: apache/kafka:3.9.1\n    \
                            command: /opt/kafka/bin/connect-mirror-maker.sh /etc/mm2.properties\n    \
                            volumes: ['./flows.txt:/etc/mm2.properties']\n";
-            write(dir, "mirror.yml", service)
+            write(dir, "mirror.yml", service);
         }
         Mirror::Connector => {
             let config = json!({
@@ -111,7 +111,7 @@ fn mirror(dir: &Path, kind: Mirror, [from, to]: [&str; 2]) {
                 "source.cluster.alias": "one", "source.cluster.bootstrap.servers": from,
                 "target.cluster.alias": "two", "target.cluster.bootstrap.servers": to,
             });
-            write(dir, "source.json", format!("{:#}", json!({"name": "copy", "config": config})))
+            write(dir, "source.json", format!("{:#}", json!({"name": "copy", "config": config})));
         }
         Mirror::Resource => {
             let text = format!(
@@ -119,7 +119,7 @@ fn mirror(dir: &Path, kind: Mirror, [from, to]: [&str; 2]) {
                  clusters:\n  - {{alias: one, bootstrapServers: '{from}'}}\n  - {{alias: two, bootstrapServers: '{to}'}}\n  \
                  mirrors:\n  - {{sourceCluster: one, targetCluster: two, sourceConnector: {{}}}}\n"
             );
-            write(dir, "mirror.yaml", text)
+            write(dir, "mirror.yaml", text);
         }
         Mirror::ConnectorResource => write(dir, "source.yaml", connector("Source", [from, to], "")),
     };

@@ -189,7 +189,7 @@ fn an_input_that_is_newer_than_the_checked_releases_says_so() {
 
     let directory = test_dir();
     let config = "version: 4.9.0, config: {default.replication.factor: 3}";
-    write(directory.path(), "k.yaml", &cluster("v1", config, &pool("a", "")));
+    write(directory.path(), "k.yaml", cluster("v1", config, &pool("a", "")));
     for format in ["text", "json"] {
         let audit = ["audit", "--cluster", "k.yaml", "--seeds", "1", "--goal-only", "--survive", "broker-killed"];
         let report = sim(directory.path(), &[&audit[..], &["--format", format]].concat()).unwrap();

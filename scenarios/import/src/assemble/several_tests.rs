@@ -178,7 +178,7 @@ fn values_of_charts_give_their_cluster() {
         // Bitnami's chart in an older version, with ZooKeeper.
         (
             "replicaCount: 3\ndefaultReplicationFactor: 3\nmaxMessageBytes: _2000000\nimage: {repository: bitnami/kafka, tag: 3.4.0-debian-11-r6}\n\
-             zookeeper: {replicaCount: 3, tickTime: 1000}\nextraConfig: |\n  min.insync.replicas=2\n",
+             zookeeper: {replicaCount: 3, tickTime: 1000}\nextraEnvVars: [{name: KAFKA_CFG_MIN_INSYNC_REPLICAS, value: 2}]\n",
             "0@kafka-0 1@kafka-1 2@kafka-2",
             ("3.4.0", 3, 0, 3, 2),
         ),

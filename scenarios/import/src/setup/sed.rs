@@ -32,7 +32,7 @@ enum Action {
         with: String,
         all: bool,
         /// The pattern in lower case, if the `I` flag is given.
-        folded: Option<Pattern>,
+        folded: Option<Box<Pattern>>,
     },
     After(String),
     Before(String),
@@ -227,7 +227,7 @@ impl Command {
                 let own = if own.is_empty() { pattern.flatten().filter(|_| to.is_none())? } else { own };
                 let pattern = Pattern::posix(&own, dialect).filter(|_| is_valid)?;
                 let folded = match flags.contains(['I', 'i']) {
-                    true => Some(Pattern::posix(&own.to_lowercase(), dialect)?),
+                    true => Some(Box::new(Pattern::posix(&own.to_lowercase(), dialect)?)),
                     false => None,
                 };
                 Action::Replace { pattern, with: replacement(&with)?, all: flags.contains('g'), folded }

@@ -253,7 +253,7 @@ impl Shell<'_, '_> {
                 Some(value) => new.push_str(value),
                 // Only some versions of `envsubst` apply a default.
                 None if name.contains(":-") && !doubts::named(doubts::key(line)).is_empty() => {
-                    new.push_str(&words::open(name))
+                    new.push_str(&words::open(name));
                 }
                 None => new.extend(["$", &after[..after.len() - next.len()]]),
             }

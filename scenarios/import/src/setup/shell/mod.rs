@@ -184,7 +184,7 @@ impl Interpreter for Shell<'_, '_> {
     fn report(&mut self, limit: Limit<'_>) {
         match limit {
             Limit::Items(max_items) => {
-                self.machines.limit(&self.origin, format_args!("only the first {max_items} {LONG_LIST}"))
+                self.machines.limit(&self.origin, format_args!("only the first {max_items} {LONG_LIST}"));
             }
             limit => self.machines.limit(&self.origin, limit),
         }

@@ -125,7 +125,7 @@ impl Output {
                 match words[..] {
                     ["each", "key", ..] | ["count", ..] => targets.uses_own_key |= step == 0,
                     ["each", ..] => {
-                        pending.push((module.clone(), block.and_then(|it| it.get("for_each_expression")), None))
+                        pending.push((module.clone(), block.and_then(|it| it.get("for_each_expression")), None));
                     }
                     // The variables of the root module are known, and so never hold a new ARN.
                     ["var", _, ..] if module.is_empty() => {}
