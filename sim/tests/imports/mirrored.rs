@@ -192,6 +192,112 @@ fn the_list_has_one_entry_for_a_pair_and_each_member_chooses_it() {
 }
 
 #[test]
+fn aliases_and_routes_tell_clusters_of_one_name_apart() {
+    let service = "main-kafka-bootstrap.events.svc:9092";
+    for (aliases, from, to) in [
+        (["my-old-cluster", "my-new-cluster"], "main-kafka-bootstrap-events.apps.<HOST>:443", service),
+        (["one", "two"], "main-kafka-bootstrap-old.apps.example:443", "main-kafka-bootstrap.new.svc:9092"),
+    ] {
+        let dir = test_dir();
+        let root = dir.path();
+        cluster(root, "01-old/kafka", Format::Strimzi, 5);
+        cluster(root, "02-new/kafka", Format::Strimzi, 7);
+        mirror(&root.join("02-new/copy"), Mirror::Resource, [from, to]);
+        let text = std::fs::read_to_string(root.join("02-new/copy/mirror.yaml")).unwrap();
+        let text = text.replace(": one", &format!(": {}", aliases[0])).replace(": two", &format!(": {}", aliases[1]));
+        write(root, "02-new/copy/mirror.yaml", text);
+
+        assert_eq!(shape(&import_in(root, &["."]).unwrap()), (vec![5, 7], vec![aliases.join("-")]));
+    }
+}
+
+#[test]
+fn clusters_of_one_name_that_nothing_tells_apart_are_joined_only_on_request() {
+    for from in ["elsewhere.example:443", "main-kafka-bootstrap.far.svc:9092"] {
+        let dir = test_dir();
+        let root = dir.path();
+        cluster(root, "west/kafka", Format::Strimzi, 5);
+        cluster(root, "east/kafka", Format::Strimzi, 7);
+        mirror(&root.join("east/copy"), Mirror::Resource, [from, "main-kafka-bootstrap.events.svc:9092"]);
+
+        assert!(import_in(root, &["."]).err().unwrap().contains("holds 2 deployments"));
+        let import = import_in(root, &["west/kafka", "east/kafka", "east/copy/mirror.yaml"]).unwrap();
+        assert_eq!(shape(&import), (vec![5, 7], vec!["one-two".to_owned()]), "{from}");
+        import.reports("cluster one is the one in west/kafka/kafka.yaml");
+    }
+}
+
+#[test]
+fn no_cluster_misses_a_goal_because_of_its_default_acks() {
+    let dir = test_dir();
+    let root = dir.path();
+    let [from, to] = [cluster(root, "east", Format::Strimzi, 1), cluster(root, "west", Format::Strimzi, 1)];
+    let text = std::fs::read_to_string(root.join("west/kafka.yaml")).unwrap();
+    write(root, "west/kafka.yaml", text.replace("3.9.0", "2.8.0"));
+    mirror(root, Mirror::Resource, [&from, &to]);
+
+    let report = audit(root, &format!("{ONE_KILL} --cluster ."));
+    assert!(report.starts_with("CANNOT JUDGE") && report.contains("no client file sets `acks`"), "{report}");
+    line_with(&report, &["Producers of two use acks=1"]);
+    let report = audit(root, &format!("{ONE_KILL} --set acks=all --cluster ."));
+    assert!(report.starts_with("GOAL MET"), "{report}");
+
+    write(root, "application.properties", "spring.kafka.producer.acks=all\n");
+    let report = audit(root, &format!("{ONE_KILL} --cluster ."));
+    assert!(report.starts_with("GOAL MET"), "{report}");
+}
+
+#[test]
+fn a_flow_whose_default_factor_does_not_fit_mirrors_nothing() {
+    let broker = |name: &str| {
+        format!(
+            "broker.id=0\nlisteners=PLAINTEXT://{name}:9092\nzookeeper.connect=zk-{name}:2181\n\
+             offsets.topic.replication.factor=1\n"
+        )
+    };
+    let dir = test_dir();
+    let root = dir.path();
+    write(root, "east.properties", broker("east"));
+    write(root, "west.properties", broker("west"));
+    mirror(root, Mirror::Properties, ["east:9092", "west:9092"]);
+    let text = std::fs::read_to_string(root.join("mm2.properties")).unwrap();
+    write(root, "mm2.properties", format!("{text}tasks.max=2\n"));
+
+    let import = import_in(root, &["."]).unwrap();
+    assert_eq!(shape(&import), (vec![1, 1], Vec::new()));
+    line_with(&import.remarks, &["mm2.properties:4:", "default `replication.factor` is 2", "two has 1 broker;"]);
+
+    write(root, "mm2.properties", format!("{text}replication.factor=1\n"));
+    assert_eq!(shape(&import_in(root, &["."]).unwrap()).1, ["one-two"]);
+}
+
+#[test]
+fn no_flow_is_guessed_in_place_of_a_mirror_that_was_not_read() {
+    let broker = |name: &str| {
+        format!(
+            "  {name}: {{image: 'apache/kafka:3.9.1', environment: {{KAFKA_NODE_ID: 1, \
+             KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_CONTROLLER_QUORUM_VOTERS: '1@{name}:9093', \
+             KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1}}}}\n"
+        )
+    };
+    let worker = "  mirror:\n    image: confluentinc/cp-kafka-connect:7.5.0\n    \
+                  environment: {CONNECT_BOOTSTRAP_SERVERS: 'west:9092'}\n";
+    let command = "    command: curl -d connector.class=MirrorSourceConnector mirror:8083/connectors\n";
+    let services = format!("services:\n{}{}{worker}", broker("east"), broker("west"));
+    let dir = test_dir();
+    let root = dir.path();
+    write(root, "compose.yml", &services);
+    assert_eq!(shape(&import_in(root, &["compose.yml"]).unwrap()).1.len(), 1);
+
+    write(root, "compose.yml", services + command);
+    let import = import_in(root, &["compose.yml"]).unwrap();
+    assert!(shape(&import).1.is_empty(), "{}", import.yaml);
+    import.reports("compose.yml:7: a mirror that is declared here was not read");
+    let excluded = import_in(root, &["compose.yml", "--exclude", "compose.yml:7"]).unwrap();
+    assert!(shape(&excluded).1.is_empty(), "{}", excluded.yaml);
+}
+
+#[test]
 fn a_listing_belongs_to_the_nearest_cluster() {
     let dir = test_dir();
     let root = dir.path();

@@ -100,7 +100,14 @@ pub(crate) fn may_mirror(text: &str) -> bool {
 fn are_connected(all: &Nodes) -> bool {
     let origins = Vec::from_iter(all.groups.iter().map(|group| group.deployment));
     let groups = Vec::from_iter(&all.groups);
-    let ends = Vec::from_iter(all.replicators.iter().flat_map(|mirror| ends::resolve(&mirror.ends(), &groups)));
+    let resolve = |mirror: &Replicator| {
+        let mut own = mirror.ends();
+        if !matches!(mirror, Replicator::Other(_)) {
+            ends::tell_apart(&mut own, &groups);
+        }
+        ends::resolve(&own, &groups)
+    };
+    let ends = Vec::from_iter(all.replicators.iter().flat_map(resolve));
     let connected = BTreeSet::from_iter(ends.iter().flatten().map(|group| origins[*group]));
 
     let mut pairs = (0..groups.len()).flat_map(|one| (0..one).map(move |other| (one, other)));

@@ -83,6 +83,19 @@ impl Imported {
         self.flows.iter().map(|flows| flows.file().to_owned()).collect()
     }
 
+    /// Returns whether a service is taken for a mirror although its configuration is unknown.
+    pub(crate) fn has_guessed_mirrors(&self) -> bool {
+        !self.copies.is_empty()
+    }
+
+    /// Leaves those services out, since a mirror that was not read may be their configuration.
+    pub(crate) fn without_guessed_mirrors(mut self) -> Self {
+        for copy in &mut self.copies {
+            copy.is_unread = true;
+        }
+        self
+    }
+
     fn has_assumed_cluster(&self) -> bool {
         self.evidence.iter().any(|facts| facts.assumed_at.is_some())
     }

@@ -289,10 +289,7 @@ fn apply_acks(import: &mut Import, stated: &[Stated<'_>]) {
     let of_program = unread.find(|unread| unread.worst.contains_key(ACKS)).map(|unread| unread.place.clone());
     let mut weak = all.clone().filter(|found| matches!(found.statement.value.as_deref(), Some("0" | "1")));
     let doubted = of_program.or_else(|| weak.next().map(Stated::place));
-    let origin = clients::settle_acks(import, weakest.map(|(acks, found)| (acks, found.place())), doubted);
-    for census in &mut import.censuses {
-        census.origins.insert(Fact::Acks, origin.clone());
-    }
+    clients::settle_acks(import, weakest.map(|(acks, found)| (acks, found.place())), doubted.as_deref());
 
     let is_weak = import.scenario.workload.producers.iter().any(|entry| entry.config.acks != Acks::All);
     if is_weak && weakest.is_some() {

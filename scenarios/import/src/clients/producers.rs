@@ -36,54 +36,103 @@ pub(super) fn apply(scenario: &mut Scenario, settings: &Settings<'_>, findings: 
     }
 }
 
-/// Applies the weakest `acks` that any file states, with its place, and returns the origin of the producers' `acks`. The
+/// Applies the weakest `acks` that any file states, with its place, and records the origin of each cluster's `acks`. The
 /// files may belong to different applications, and their order must not hide one that can lose records. `doubted` is
 /// the place of a weak `acks` that may not be in use.
-pub(crate) fn settle_acks(import: &mut Import, weakest: Option<(Acks, String)>, doubted: Option<String>) -> Origin {
-    let implied = import.censuses[0].origins.get(&Fact::Acks).cloned();
-    let has_transactions = import.scenario.workload.has_transactions();
-    let producers = &mut import.scenario.workload.producers;
-    let Some(model) = producers.first().cloned() else { return Origin::Default };
-    if let Some((acks, place)) = weakest {
-        if acks < model.config.acks {
-            producers.push(ClientGroup::new(
-                model.host,
-                1,
-                ProducerConfig { acks, enable_idempotence: false, ..model.config },
-            ));
-            import.remarks.push(Remark::notice(format!("One more producer has the acks={} of {place}.", acks.show())));
-        } else {
-            // Older releases default to a weaker value than any application has.
-            if acks > model.config.acks {
-                let sentence = format!(
-                    "Every producer is assumed to set acks={}, like {place}; test this release's default with --set acks={}.",
-                    acks.show(),
-                    model.config.acks.show()
-                );
-                import.censuses[0].guess_until(sentence, [ACKS.to_owned()]);
-            }
-            producers.iter_mut().for_each(|entry| entry.config.acks = entry.config.acks.max(acks));
+pub(crate) fn settle_acks(import: &mut Import, weakest: Option<(Acks, String)>, doubted: Option<&str>) {
+    let origins = match weakest {
+        Some((acks, place)) => {
+            apply_stated_acks(import, acks, &place);
+            vec![Origin::Read(place); import.censuses.len()]
         }
-        return Origin::Read(place);
-    }
-    if implied.is_some() || has_transactions {
-        return implied.unwrap_or(Origin::Default);
-    }
-    let acks = if model.config.acks == Acks::All { "all" } else { "1" };
-    let is_default_unknown =
-        import.scenario.cluster.kafka.version == FIXED && !import.scenario.cluster.kafka.is_kraft();
-    let older = if is_default_unknown { " (before Kafka 3.0, the default is 1)" } else { "" };
-    let sentence = match doubted.filter(|_| model.config.acks == Acks::All) {
-        Some(place) => {
-            format!("Producers use acks=all, although {place} seems to use less; if that applies, pass --set acks=N.")
-        }
-        None => format!(
-            "Producers use acks={acks}, since no client file sets it{older}; pass one that does, or --set acks=N."
-        ),
+        None => guess_acks(import, doubted),
     };
-    import.remarks.push(Remark::of_guess(&sentence));
-    import.censuses[0].guess_until(sentence, [ACKS.to_owned()]);
-    Origin::Assumed
+    for (census, origin) in import.censuses.iter_mut().zip(origins) {
+        census.origins.insert(Fact::Acks, origin);
+    }
+}
+
+/// Gives the producers the `acks` that the file at `place` states.
+fn apply_stated_acks(import: &mut Import, acks: Acks, place: &str) {
+    // Older releases default to a weaker value than any application has, and each cluster has its own release.
+    for (census, default) in import.censuses.iter_mut().zip(acks_by_cluster(&import.scenario)) {
+        if let Some(default) = default.filter(|default| *default < acks) {
+            let sentence = format!(
+                "Every producer is assumed to set acks={}, like {place}; test this release's default with --set acks={}.",
+                acks.show(),
+                default.show()
+            );
+            census.guess_until(sentence, [ACKS.to_owned()]);
+        }
+    }
+    import.scenario = import.scenario.in_each_cluster(|own| {
+        for entry in &mut own.workload.producers {
+            entry.config.acks = entry.config.acks.max(acks);
+        }
+    });
+
+    let producers = &mut import.scenario.workload.producers;
+    if let Some(model) = producers.first().filter(|model| acks < model.config.acks).cloned() {
+        let config = ProducerConfig { acks, enable_idempotence: false, ..model.config };
+        producers.push(ClientGroup::new(model.host, 1, config));
+        import.remarks.push(Remark::notice(format!("One more producer has the acks={} of {place}.", acks.show())));
+    }
+}
+
+/// Reports the `acks` that no file states, and returns its origin in each cluster.
+fn guess_acks(import: &mut Import, doubted: Option<&str>) -> Vec<Origin> {
+    let implied = import.censuses[0].origins.get(&Fact::Acks).cloned();
+    let implied = implied.or_else(|| import.scenario.workload.has_transactions().then_some(Origin::Default));
+    let all = acks_by_cluster(&import.scenario);
+    let first = import.first_described();
+    let is_uniform = all.iter().zip(&import.censuses).all(|(acks, census)| census.is_assumed || *acks == all[first]);
+
+    let mut origins = Vec::new();
+    for (index, id) in Vec::from_iter(import.scenario.cluster_ids()).into_iter().enumerate() {
+        let Some(acks) = all[index] else {
+            origins.push(Origin::Default);
+            continue;
+        };
+        // Idempotence and transactions imply `all`, but only in the clusters to which the client files apply.
+        if let Some(origin) = implied.as_ref().filter(|_| index == 0 || acks == Acks::All) {
+            origins.push(origin.clone());
+            continue;
+        }
+        origins.push(Origin::Assumed);
+
+        // The audit leaves a weak default undecided only in a cluster whose own census has the guess.
+        let is_covered = index != first && (is_uniform || import.censuses[index].is_assumed);
+        if is_covered && acks == Acks::All {
+            continue;
+        }
+        let cluster = import.scenario.seen_from(id);
+        let subject =
+            if is_uniform { "Producers".to_owned() } else { format!("Producers of {}", cluster.cluster_name) };
+        let sentence = format!("{subject} use {}", describe_guess(&cluster, acks, doubted));
+        let remark = Remark::of_guess(&sentence);
+        if !import.remarks.contains(&remark) {
+            import.remarks.push(remark);
+        }
+        import.censuses[index].guess_until(sentence, [ACKS.to_owned()]);
+    }
+    origins
+}
+
+/// Returns the `acks` of each cluster's first producer.
+fn acks_by_cluster(scenario: &Scenario) -> Vec<Option<Acks>> {
+    let acks = |id| scenario.seen_from(id).workload.producers.first().map(|entry| entry.config.acks);
+    scenario.cluster_ids().map(acks).collect()
+}
+
+/// Returns an assumed `acks` with its reason, and the step that settles it.
+fn describe_guess(cluster: &Scenario, acks: Acks, doubted: Option<&str>) -> String {
+    if let Some(place) = doubted.filter(|_| acks == Acks::All) {
+        return format!("acks=all, although {place} seems to use less; if that applies, pass --set acks=N.");
+    }
+    let acks = if acks == Acks::All { "all" } else { "1" };
+    let is_default_unknown = cluster.cluster.kafka.version == FIXED && !cluster.cluster.kafka.is_kraft();
+    let older = if is_default_unknown { " (before Kafka 3.0, the default is 1)" } else { "" };
+    format!("acks={acks}, since no client file sets it{older}; pass one that does, or --set acks=N.")
 }
 
 /// Follows `ProducerConfig.postProcessAndValidateIdempotenceConfigs`. librdkafka has the same rules.

@@ -284,12 +284,19 @@ impl Sorted {
         let (imported, referred) = self.read_clusters(storage, answers);
         let imported = imported?;
         let mirror_files = imported.mirror_files();
+        let has_guessed_mirrors = imported.has_guessed_mirrors();
         let mut import = self.finish(imported, name, &referred)?;
-        self.report_other_mirrors(storage, answers, &referred, &mirror_files, &mut import);
+        let lacks_mirror = self.report_other_mirrors(storage, answers, &referred, &mirror_files, &mut import);
+        if lacks_mirror && has_guessed_mirrors {
+            // A guessed flow would yield an RPO and an RTO in place of the mirror that was not read.
+            import = self.finish(self.read_clusters(storage, answers).0?.without_guessed_mirrors(), name, &referred)?;
+            self.report_other_mirrors(storage, answers, &referred, &mirror_files, &mut import);
+        }
         Ok(Some(import))
     }
 
-    /// Reports the mirrors in the files, apart from those in `mirror_files`, which were imported.
+    /// Reports the mirrors in the files, apart from those in `mirror_files`, which were imported. Returns whether
+    /// any is unread or excluded.
     fn report_other_mirrors(
         &self,
         storage: &dyn Storage,
@@ -297,7 +304,7 @@ impl Sorted {
         referred: &BTreeMap<String, String>,
         mirror_files: &[String],
         import: &mut Import,
-    ) {
+    ) -> bool {
         // The readers of these files have reported the mirrors that they skip.
         let has_resource =
             |(_, text): &&(String, String)| connectors::has_resource(text) || text.contains("KafkaMirrorMaker2");
@@ -307,18 +314,21 @@ impl Sorted {
 
         let Selection { others, doubtful, excluded, .. } = &self.selection;
         let files = self.imported().chain(&self.others).chain(others).map(|(file, text)| (file, text)).chain(referred);
-        let mut trials = 0;
+        let (mut trials, mut lacks_mirror) = (0, false);
         for (file, text) in files.filter(|(file, _)| !doubtful.contains(*file)) {
             let Some(line) = unread::declared_at(text) else { continue };
             let path = normal(Path::new(file));
             let file = &path.display().to_string();
             let place = format!("{file}:{line}");
-            if excluded.contains(&path) || excluded.contains(&normal(Path::new(&place))) || !seen.insert(path) {
+            let is_excluded = excluded.contains(&path) || excluded.contains(&normal(Path::new(&place)));
+            if !seen.insert(path) || is_excluded {
+                lacks_mirror |= is_excluded;
                 continue;
             }
             if !unread::is_configuration(file, text) {
                 let step = "Save its properties as mm2.properties, or its connector as a .json file, and pass that too";
                 unread::report(import, &place, step);
+                lacks_mirror = true;
                 continue;
             }
 
@@ -335,7 +345,9 @@ impl Sorted {
                 }
             }
             unread::report(import, &place, "Pass that file too");
+            lacks_mirror = true;
         }
+        lacks_mirror
     }
 
     /// Returns whether a further file adds a mirror between the clusters of `import`.
@@ -353,8 +365,12 @@ impl Sorted {
         more.add_file(storage, Path::new(file))?;
         let trial =
             crate::into_scenario(more.read_clusters(storage, answers).0?, "trial").map_err(|errors| lines(&errors))?;
-        Ok(trial.censuses.len() == import.censuses.len()
-            && trial.scenario.mirrors.len() > import.scenario.mirrors.len())
+        let has_more = trial.scenario.mirrors.len() > import.scenario.mirrors.len();
+        let mut news = trial.remarks.iter().filter(|remark| !import.remarks.contains(remark)).map(Remark::to_string);
+        if !has_more && let Some(why) = news.find(|text| text.contains(crate::mirror_maker::DEFAULT_FACTOR)) {
+            return Err(why.trim_start_matches("warning: ").to_owned());
+        }
+        Ok(has_more && trial.censuses.len() == import.censuses.len())
     }
 
     /// Imports a running cluster with `import_live`, and gives its nodes the timers in these files. `import_live` gets

@@ -47,6 +47,10 @@ pub(crate) struct Copy {
     to: ClusterId,
     /// The assumption to report.
     text: String,
+    /// Name of the process.
+    name: String,
+    /// Whether a mirror that was not read may be its configuration.
+    pub(crate) is_unread: bool,
 }
 
 impl Other {
@@ -78,17 +82,24 @@ impl Other {
             "simulating `{}` as a MirrorMaker 2 flow of all topics from {} to {}",
             self.name, parts[from].0, parts[to].0
         );
-        Some(Copy { file: self.file, line: self.line, from: ClusterId(from as u8), to: ClusterId(to as u8), text })
+        let [from, to] = [from, to].map(|part| ClusterId(part as u8));
+        Some(Copy { file: self.file, line: self.line, from, to, text, name: self.name, is_unread: false })
     }
 }
 
 impl Copy {
-    /// Returns the equivalent flow, or `None` if one already exists between these clusters or it could not work.
+    /// Returns the equivalent flow, or `None` if one already exists between these clusters, or it is unread or cannot work.
     pub(crate) fn mirror(&self, scenario: &mut Scenario, findings: &mut Findings) -> Option<Mirror> {
         let (from, to) = (self.from, self.to);
         if scenario.mirrors.iter().any(|mirror| (mirror.from, mirror.to) == (from, to)) {
             return None;
         }
+        if self.is_unread {
+            let text = format!("skipping `{}`: its configuration may be the mirror that is not imported", self.name);
+            findings.assume(Place { file: &self.file, line: self.line }, text);
+            return None;
+        }
+
         let source = Source::new(&self.file, self.line, Vec::new());
         let brokers = scenario.seen_from(to).cluster.kafka.brokers.len();
         let replicas = usize::from(scenario.seen_from(from).workload.replication_factor).min(brokers).max(1);
@@ -97,7 +108,7 @@ impl Copy {
         let workers = vec![mirror_maker::worker_host(scenario, to, findings, &source)];
         let mirror = Mirror { from, to, workers, config, lag: LagBound::default(), stands_by: false };
         let mut wrong = Findings::default();
-        mirror_maker::check(&source, scenario, &mirror, &mut wrong);
+        mirror_maker::check(&source, mirror_maker::FACTOR, scenario, &mirror, &mut wrong);
         let works = wrong.errors.is_empty();
         if works {
             findings.assume(Place { file: &self.file, line: self.line }, self.text.clone());
@@ -137,7 +148,9 @@ fn is_operator_service(group: &Group, server: &str) -> bool {
     let mut labels = split_host(server).0.split('.');
     let service = labels.next().unwrap_or_default();
     let is_its = service.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with("-kafka-"));
-    is_its && labels.next().is_none_or(|label| namespace.is_empty() || label == namespace)
+    // The host of an OpenShift route is `NAME-kafka-bootstrap-NAMESPACE.DOMAIN`.
+    let is_route = service.split_once("-bootstrap-").is_some_and(|(_, rest)| rest == namespace);
+    is_its && (is_route || labels.next().is_none_or(|label| namespace.is_empty() || label == namespace))
 }
 
 /// Whether `server` is a broker of an MSK cluster: `b-1.NAME.ID.c2.kafka.REGION.amazonaws.com`.

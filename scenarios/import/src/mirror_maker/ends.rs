@@ -1,11 +1,18 @@
 //! Matches the clusters that a mirror names to the clusters that files describe.
 
 use std::collections::BTreeSet;
+use std::path::Path;
+
+use faultline_scenario::census::Platform;
 
 use super::copies::{Replicator, is_reached, shares_port};
 use crate::Findings;
 use crate::assemble::separate::{Group, words};
 use crate::properties::address::split_host;
+use crate::search::normal;
+
+/// Words of an alias that do not tell one cluster from another, as in Strimzi's example `my-source-cluster`.
+const FILLERS: [&str; 3] = ["my", "kafka", "cluster"];
 
 /// A cluster as a mirror names it.
 #[derive(Clone, Debug, Default)]
@@ -14,11 +21,22 @@ pub(crate) struct End {
     pub(super) alias: String,
     /// Each as `host:port`. Empty if they are unknown.
     pub(super) servers: Vec<String>,
+    /// The mirror's file. Empty if the tool has no aliases.
+    pub(super) file: String,
+    /// Whether a flow leads to it.
+    pub(super) is_target: bool,
+    /// The file of the brokers that [`tell_apart`] has chosen for it.
+    pub(super) chosen: Option<String>,
 }
 
 impl End {
     /// Returns the groups that its servers lead to.
     pub(super) fn reached(&self, groups: &[&Group]) -> BTreeSet<usize> {
+        if let Some(file) = &self.chosen {
+            let is_chosen = |index: &usize| groups[*index].brokers.first().is_some_and(|it| it.file == *file);
+            return (0..groups.len()).filter(is_chosen).collect();
+        }
+
         let mut all = BTreeSet::new();
         for server in &self.servers {
             let only = std::slice::from_ref(server);
@@ -27,9 +45,10 @@ impl End {
             narrow(&mut own, |index| shares_port(groups[index], only));
             // Clusters of one name, in different projects or namespaces, differ in their paths.
             narrow(&mut own, |index| is_called(groups[index], &self.alias));
-            if let Some(namespace) = host(server).split('.').nth(1) {
+            if let Some(namespace) = namespace(host(server)) {
                 narrow(&mut own, |index| is_called(groups[index], namespace));
             }
+            narrow(&mut own, |index| is_called(groups[index], &self.short_alias()));
             all.extend(own);
         }
         all
@@ -38,6 +57,15 @@ impl End {
     /// Returns the one among several groups whose name or path has the alias.
     pub(super) fn namesake(&self, groups: &[&Group]) -> Option<usize> {
         only_one(groups, |group| is_called(group, &self.alias))
+            .or_else(|| only_one(groups, |group| is_called(group, &self.short_alias())))
+    }
+
+    /// Returns the alias without its fillers. It is empty if only a letter or a number remains, as many names have one.
+    fn short_alias(&self) -> String {
+        let mut words = words(&self.alias);
+        words.retain(|word| !FILLERS.contains(&word.as_str()));
+        let is_name = words.iter().any(|word| word.chars().filter(char::is_ascii_alphabetic).count() > 1);
+        if is_name { words.join("-") } else { String::new() }
     }
 }
 
@@ -71,6 +99,43 @@ pub(crate) fn resolve(ends: &[End], groups: &[&Group]) -> Vec<BTreeSet<usize>> {
         }
     }
     all
+}
+
+/// Assigns two Strimzi clusters of the same name to the two ends of a mirror, if addresses and aliases leave that open.
+/// Returns whether it did. That is a guess, so it serves only for files that are imported together.
+pub(crate) fn tell_apart(ends: &mut [End], groups: &[&Group]) -> bool {
+    let [one, other] = groups else { return false };
+    let is_strimzi = |group: &Group| group.brokers.first().is_some_and(|it| it.platform == Platform::Strimzi);
+    if ends.len() != 2 || one.called != other.called || !is_strimzi(one) || !is_strimzi(other) {
+        return false;
+    }
+
+    let files = [one, other].map(|group| group.brokers[0].file.as_str());
+    let mirror = normal(Path::new(&ends[0].file));
+    let shared = files.map(|file| normal(Path::new(file)).iter().zip(&mirror).take_while(|(a, b)| a == b).count());
+    let nearest = (shared[0] != shared[1]).then_some(usize::from(shared[1] > shared[0]));
+
+    let matches = resolve(ends, groups);
+    let (end, group) = match [matches[0].len(), matches[1].len()] {
+        [1, 0 | 2] => (0, matches[0].first().copied()),
+        [0 | 2, 1] => (1, matches[1].first().copied()),
+        // A service's name resolves in the Kubernetes cluster that runs the mirror.
+        [2, 0] => (0, nearest),
+        [0, 2] => (1, nearest),
+        // The workers run next to their target.
+        [2, 2] if ends[0].is_target != ends[1].is_target => (usize::from(ends[1].is_target), nearest),
+        _ => return false,
+    };
+    let Some(group) = group else { return false };
+    ends[end].chosen = Some(files[group].to_owned());
+    ends[1 - end].chosen = Some(files[1 - group].to_owned());
+    true
+}
+
+/// Returns the namespace in the name of a service, `NAME.NAMESPACE`, or of a route, `NAME-bootstrap-NAMESPACE.DOMAIN`.
+fn namespace(host: &str) -> Option<&str> {
+    let mut labels = host.split('.');
+    labels.next()?.split_once("-bootstrap-").map(|(_, namespace)| namespace).or_else(|| labels.next())
 }
 
 fn host(server: &str) -> &str {

@@ -44,6 +44,10 @@ const UNKNOWN_BROKERS: usize = 3;
 const WORKER_START_UP_MS: u32 = 15_000;
 /// The words by which a report finds the warning about a flow that selects no topic.
 pub const MIRRORS_NOTHING: &str = "mirrors none of";
+/// The words of the warning about a flow whose default replication factor does not fit its target.
+pub(crate) const DEFAULT_FACTOR: &str = "MirrorMaker's default `replication.factor`";
+/// The property that sets the replication factor of remote topics.
+const FACTOR: &str = "replication.factor";
 
 /// A cluster as declared in the file.
 #[derive(Debug)]
@@ -93,6 +97,9 @@ pub(super) fn placed(
     findings: &mut Findings,
 ) -> Flows {
     let mut clusters = clusters(&source, findings);
+    if parts.is_empty() {
+        assign_namesakes(&source, &mut clusters, own, findings);
+    }
     let aliases: Vec<String> = clusters.iter().map(|cluster| cluster.end.alias.clone()).collect();
     let mut found: Vec<Option<Group>> = Vec::new();
     let none = Group::default();
@@ -134,6 +141,20 @@ pub(super) fn placed(
         parts.push((cluster.name.clone(), group));
     }
     Flows { source, clusters, is_explicit }
+}
+
+/// Assigns the groups in `own` to the clusters if only [`ends::tell_apart`] can, and reports that.
+fn assign_namesakes(source: &Source, clusters: &mut [Named], own: &[(String, Group)], findings: &mut Findings) {
+    let mut ends = Vec::from_iter(clusters.iter().map(|cluster| cluster.end.clone()));
+    if !ends::tell_apart(&mut ends, &Vec::from_iter(own.iter().map(|(_, group)| group))) {
+        return;
+    }
+    for (cluster, end) in clusters.iter_mut().zip(ends) {
+        let (alias, file) = (&end.alias, end.chosen.as_deref().unwrap_or_default());
+        let text = format!("cluster {alias} is the one in {file}, although both `Kafka` resources have the same name");
+        findings.assume(source.place(&format!("{alias}.bootstrap.servers")), text);
+        cluster.end = end;
+    }
 }
 
 /// Moves groups from `own` to the clusters that no address has matched, whose groups in `found` are empty.
@@ -209,7 +230,11 @@ fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
         if let Some(wrong) = servers.iter().find(|server| !is_address(server)) {
             findings.invalid(source.place(&key), &property.key, wrong, "host:port");
         }
-        clusters.push(Named { name: as_name(&alias), end: End { alias, servers }, part: 0 });
+        let is_target =
+            words(list).iter().any(|from| source.value(&format!("{from}->{alias}.enabled")) == Some("true"));
+        let name = as_name(&alias);
+        let end = End { alias, servers, file: source.file.clone(), is_target, chosen: None };
+        clusters.push(Named { name, end, part: 0 });
     }
     if clusters.len() < 2 && findings.errors.is_empty() {
         findings.error(source.place("clusters"), "expected two clusters or more");
@@ -291,8 +316,25 @@ impl Flows {
                 continue;
             }
 
+            let stated =
+                [format!("{flow}.{FACTOR}"), FACTOR.to_owned()].into_iter().find(|key| source.option(key).is_some());
+            // No line is at fault, and the clusters work without the flow.
+            if stated.is_none()
+                && let Some(obstacle) = obstacle(scenario, &mirror)
+            {
+                let enabled = format!("{flow}.enabled");
+                let place = source.place(if source.option(&enabled).is_some() { &enabled } else { "clusters" });
+                let factor = mirror.config.connect.replication_factor;
+                let text = format!(
+                    "no effect: {flow} {MIRRORS_NOTHING} its topics: {DEFAULT_FACTOR} is {factor}, but {obstacle}; \
+                     set `{FACTOR}` in the mirror's configuration"
+                );
+                findings.warn(place, text);
+                continue;
+            }
+
             mirror.workers = self.workers(scenario, to, findings);
-            check(source, scenario, &mirror, findings);
+            check(source, stated.as_deref().unwrap_or(FACTOR), scenario, &mirror, findings);
             mirrors.push(mirror);
         }
         file.report_unread(findings);
@@ -402,10 +444,9 @@ pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut
     push_host(name, site, &mut scenario.topology)
 }
 
-/// Reports settings with which the target's brokers would reject the flow.
-pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findings: &mut Findings) {
+/// Reports settings with which the target's brokers would reject the flow. `key` sets its replication factor.
+pub(super) fn check(source: &Source, key: &str, scenario: &Scenario, mirror: &Mirror, findings: &mut Findings) {
     let brokers = scenario.seen_from(mirror.to).cluster.kafka.brokers;
-    let factor = u32::from(mirror.config.connect.replication_factor);
     let name = scenario.name_of_cluster(mirror.to).unwrap_or_default();
     let offsets = brokers.iter().map(|broker| broker.config.offsets_topic_replication_factor).max().unwrap_or(1);
     if offsets as usize > brokers.len() {
@@ -416,16 +457,27 @@ pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findi
         );
         findings.error(source.place("clusters"), message);
     }
-    if factor as usize > brokers.len() {
-        let message = format!("`replication.factor` is {factor}, but cluster {name} has {} brokers", brokers.len());
-        findings.error(source.place("replication.factor"), message);
-    } else if let Some(min_isr) = scenario.unreachable_min_isr(mirror) {
-        let message = format!(
-            "`replication.factor` is {factor}, but cluster {name} has `min.insync.replicas` {min_isr}: before \
-             Kafka 3.7 nothing could be written to the remote topics"
-        );
-        findings.error(source.place("replication.factor"), message);
+    if let Some(obstacle) = obstacle(scenario, mirror) {
+        let is_placeholder = source.option(key).is_some() && source.value(key).is_none();
+        let verb = if is_placeholder { "is a placeholder and defaults to" } else { "is" };
+        let factor = mirror.config.connect.replication_factor;
+        findings.error(source.place(key), format!("`{FACTOR}` {verb} {factor}, but {obstacle}"));
     }
+}
+
+/// Describes why the target cannot create or write remote topics with the flow's replication factor.
+fn obstacle(scenario: &Scenario, mirror: &Mirror) -> Option<String> {
+    let name = scenario.name_of_cluster(mirror.to).unwrap_or_default();
+    let count = scenario.seen_from(mirror.to).cluster.kafka.brokers.len();
+    if usize::from(mirror.config.connect.replication_factor) > count {
+        let noun = if count == 1 { "broker" } else { "brokers" };
+        return Some(format!("cluster {name} has {count} {noun}"));
+    }
+    let min_isr = scenario.unreachable_min_isr(mirror)?;
+    Some(format!(
+        "cluster {name} has `min.insync.replicas` {min_isr}: before Kafka 3.7 nothing could be written to the remote \
+         topics"
+    ))
 }
 
 #[cfg(test)]

@@ -257,7 +257,12 @@ impl<'a> File<'a> {
         } else if option.starts_with("topics") && ends.source.workload.named_topics.is_empty() && !value.is_empty() {
             // The simulated topics stand for those that the filter selects.
             if value != ".*" {
-                findings.assume(place, format!("`{key}`: no file lists the source's topics; mirroring everything"));
+                let which = if option == "topics" { "match" } else { "do not match" };
+                let text = format!(
+                    "`{key}`: no file lists the source's topics, so the simulated topics stand for the mirrored ones, \
+                     which {which} `{value}`"
+                );
+                findings.assume(place, text);
             }
         } else {
             *config = filtered;

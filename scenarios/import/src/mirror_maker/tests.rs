@@ -30,7 +30,7 @@ fn the_file_alone_is_enough() {
     assert_eq!(scenario.topology.sites, ["a", "b"]);
     assert!(scenario.round_trips(), "{}", scenario.to_yaml());
     let reported = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
-    reported("mirroring everything");
+    reported("the simulated topics stand for the mirrored ones, which match `foo-.*`");
     reported("MirrorMaker runs in b, next to cluster b");
     assert_eq!(scenario.not_simulated[0].setting, "config.storage.replication.factor");
 }
@@ -81,6 +81,10 @@ fn errors_are_reported_with_their_line() {
         (
             &MM2.replace("replication.factor=2", "replication.factor=3"),
             "`replication.factor` is 3, but cluster b has 2 brokers",
+        ),
+        (
+            &MM2.replace("A->B.tasks.max = 6", "A->B.replication.factor = 3"),
+            ":13: `replication.factor` is 3, but cluster b has 2 brokers",
         ),
         (&MM2.replace("tasks.max = 6", "tasks.max = many"), "`A->B.tasks.max`: `many` is not valid"),
     ];

@@ -66,8 +66,10 @@ pub(crate) fn read(
         let called = Some(format!("{name}/{}", resources::namespace(&document.node)));
         if groups.iter().any(|group| group.called == called) {
             let place = Place { file: document.file, line: document.node.at.line };
-            let message =
-                format!("another `Kafka` resource is called `{name}` too: pass only one of them, with its node pools");
+            let message = format!(
+                "another `Kafka` resource is called `{name}` too: pass only one of them, with its node pools; if a \
+                 mirror connects them, put each in a directory that is named after its alias"
+            );
             findings.error(place, message);
             continue;
         }
