@@ -118,6 +118,53 @@ fn a_harmful_line_is_settled_with_its_own_value() {
     assert_settles(dir.path(), &printed(dir.path(), &audit("--cluster conf")), "GOAL MISSED");
 }
 
+/// Writes a sound cluster with the declared topics `orders` and `payments`, and a script with these lines.
+fn write_declared_topics(directory: &Path, script: &str) {
+    write_cluster(directory, SOUND);
+    let resource = |name: &str| {
+        format!(
+            "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata:\n  name: {name}\n\
+             spec:\n  partitions: 1\n  replicas: 3\n"
+        )
+    };
+    write(directory, "conf/topics.yaml", ["orders", "payments"].map(resource).join("---\n"));
+    write(directory, "conf/more.sh", script);
+}
+
+/// Runs a printed command, and returns its output.
+fn settled(directory: &Path, command: &str) -> String {
+    all_output(&sim(directory, &Vec::from_iter(words(command).iter().map(String::as_str))))
+}
+
+#[test]
+fn a_line_about_one_topic_leaves_the_other_declared_topics_alone() {
+    let alter = "kafka-configs.sh --alter --entity-type topics --add-config min.insync.replicas=3 \\\n  --entity-name";
+    for (script, harmed) in [
+        ("kafka-topics.sh --create --topic probe --replication-factor 1\n".to_owned(), "topic-at-more.sh-1"),
+        (format!("{alter} probe\n"), "topic-at-more.sh-1"),
+        (format!("{alter} payments\n"), "payments"),
+    ] {
+        let dir = test_dir();
+        write_declared_topics(dir.path(), &script);
+        let report = settled(dir.path(), &printed(dir.path(), &audit("--cluster conf")));
+        let first = line_with(&report, &["GOAL MISSED  "]);
+        assert!(first.contains(harmed) && !first.contains("orders"), "{report}");
+    }
+}
+
+#[test]
+fn an_unclean_election_for_one_topic_is_not_given_to_the_brokers() {
+    let dir = test_dir();
+    let key = "unclean.leader.election.enable";
+    write_declared_topics(dir.path(), &format!("kafka-topics.sh --create --topic probe --config {key}=true\n"));
+    let scenario = text(&sim_line(dir.path(), &format!("import conf --set {key}@conf/more.sh:1=true")));
+    let scenario = faultline_scenario::Scenario::parse("", &scenario).unwrap();
+
+    let values = scenario.setting_values();
+    let enabled = values.iter().filter(|(name, value)| name.ends_with(key) && *value == "true");
+    assert_eq!(Vec::from_iter(enabled.map(|(name, _)| name.clone())), [format!("topic.topic-at-more.sh-1.{key}")]);
+}
+
 #[test]
 fn a_line_that_would_improve_the_brokers_is_not_assumed_to_apply() {
     let dir = test_dir();

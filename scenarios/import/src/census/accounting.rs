@@ -15,8 +15,8 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, Properties};
 use faultline_types::options::OptionValue as _;
 
-use super::source_code;
 use super::statements::{self, Setting, Statement};
+use super::{source_code, topic_lines};
 use crate::input::describe;
 use crate::input::detect::is_application;
 use crate::kubernetes::resources;
@@ -64,6 +64,26 @@ impl Stated<'_> {
         };
         let own = lines().nth(self.statement.line.saturating_sub(1)).unwrap_or_default();
         own.starts_with(&format!("{}=", self.statement.setting.property())) && !lines().any(is_id)
+    }
+
+    /// Returns whether the line configures a topic, and not the brokers.
+    fn is_of_topic(&self) -> bool {
+        match self.statement.setting {
+            Setting::TopicFactor | Setting::TopicMinIsr => true,
+            Setting::UncleanElection => {
+                statements::is_in_topic(&Vec::from_iter(self.file.text.lines()), self.statement.line.saturating_sub(1))
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns the phrase that names the line's topic, if it has one. A fill reads it to find the topic to change.
+    fn owner(&self, census: &Census) -> String {
+        if !self.is_of_topic() {
+            return String::new();
+        }
+        let declared = topic_lines::declared(self.file.text, self.statement.line, census);
+        declared.map_or_else(|| " for a topic".to_owned(), |topic| format!(" for the topic {}", topic.name))
     }
 
     fn exclusion(&self) -> String {
@@ -145,9 +165,10 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
             unread.best = Properties::new();
         }
 
-        // Each variable has a value of its own, whereas one remedy covers the lines that repeat a literal.
+        // Each variable has a value of its own, whereas one remedy covers the lines that repeat a literal
+        // for the same declared topic, or for undeclared ones.
         let value = found.statement.value.as_ref().ok_or(found.statement.line);
-        if unread.is_open() && reported.insert((found.file.file, found.statement.setting, value)) {
+        if unread.is_open() && reported.insert((found.file.file, found.statement.setting, value, found.owner(census))) {
             import.remarks.push(Remark::unread(&unread));
             census.add_unread(unread);
         }
@@ -466,9 +487,9 @@ fn unapplied(found: &Stated<'_>, clusters: &[Scenario], census: &Census) -> Opti
         return Some(Unread::new(found.place(), problem, format!("{listing}.")).hiding([Fact::Placement]));
     }
 
-    let owner = if is_of_topic { " for a topic" } else { "" };
+    let owner = found.owner(census);
     // Another topic's better value does nothing for those that have the imported one.
-    let can_improve = *setting != Setting::TopicMinIsr && (!is_of_topic || cluster.workload.named_topics.is_empty());
+    let can_improve = owner.is_empty() || *setting == Setting::TopicFactor && cluster.workload.named_topics.is_empty();
     let Some(value) = value else {
         // An importer that has read the file reports the brokers' placeholders itself.
         if found.file.is_read && !is_of_topic {
@@ -482,6 +503,13 @@ fn unapplied(found: &Stated<'_>, clusters: &[Scenario], census: &Census) -> Opti
         }
         return Some(unread);
     };
+
+    // The importer of topics has given this value to the topic that declares it.
+    let has_value = |topic: &CensusTopic| topic.properties.get(property) == Some(value);
+    let is_topics_election = *setting == Setting::UncleanElection && !owner.is_empty();
+    if is_topics_election && found.file.is_read && found.has_topics && census.topics.iter().any(has_value) {
+        return None;
+    }
 
     let values = imported(clusters, *setting);
     let fact = Fact::of_setting(key)?;

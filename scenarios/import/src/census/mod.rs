@@ -2,7 +2,8 @@
 //!
 //! - [`evidence`] collects facts and guesses about the servers while a cluster is assembled.
 //! - [`statements`] scans any text for deciding settings, and [`source_code`] does so for programs.
-//!   `outputs` recognises the lines of a script that only parse a command's output.
+//!   `outputs` recognises the lines of a script that only parse a command's output, and `topic_lines` the topic
+//!   that a command names.
 //! - [`factor`] has the guess about the replication factor of topics that no file describes.
 //! - [`accounting`] compares those statements with the import, and records the values that the import lacks.
 
@@ -14,3 +15,4 @@ pub(crate) mod source_code;
 pub(crate) mod statements;
 #[cfg(test)]
 mod tests;
+mod topic_lines;

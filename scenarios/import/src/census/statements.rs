@@ -136,9 +136,8 @@ pub(crate) fn scan(text: &str) -> Vec<Statement> {
     let mut all: Vec<Statement> = Vec::new();
     for (index, written) in lines.iter().enumerate().filter(|(_, line)| is_candidate(line)) {
         let line = written.replace('\\', "");
-        let context = &lines[index.saturating_sub(TOPIC_CONTEXT)..lines.len().min(index + TOPIC_CONTEXT + 1)];
-        let is_of_topic = || context.iter().any(|line| describes_topic(line)) || ends_in_topic(&lines[..index]);
-        if is_reassignment(&line, context) {
+        let is_of_topic = || is_in_topic(&lines, index);
+        if is_reassignment(&line, context(&lines, index)) {
             all.push(Statement { line: index + 1, setting: Setting::Assignment, value: None, is_assignment: false });
             continue;
         }
@@ -265,6 +264,17 @@ pub(crate) fn is_candidate(line: &str) -> bool {
 fn is_reassignment(line: &str, context: &[&str]) -> bool {
     let list = line.split_once("\"replicas\"").map(|(_, rest)| rest.trim_start_matches([' ', ':']));
     list.is_some_and(|list| list.starts_with('[')) && context.iter().any(|line| line.contains("\"partition\""))
+}
+
+/// Returns the lines around the one at `index`.
+fn context<'a>(lines: &'a [&'a str], index: usize) -> &'a [&'a str] {
+    &lines[index.saturating_sub(TOPIC_CONTEXT)..lines.len().min(index + TOPIC_CONTEXT + 1)]
+}
+
+/// Returns whether the line at `index` is part of a topic's description.
+pub(super) fn is_in_topic(lines: &[&str], index: usize) -> bool {
+    index < lines.len()
+        && (context(lines, index).iter().any(|line| describes_topic(line)) || ends_in_topic(&lines[..index]))
 }
 
 /// Returns whether the last resource that starts in these lines is a topic.

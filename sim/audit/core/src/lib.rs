@@ -43,6 +43,7 @@ pub mod search;
 pub(crate) mod servers;
 pub mod subject;
 pub mod tools;
+mod topic_fills;
 mod topics;
 mod tuning;
 pub mod unplannable;

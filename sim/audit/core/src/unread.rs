@@ -13,6 +13,8 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, Properties, UNCLEAN_ELECTION};
 use faultline_types::options::OptionValue as _;
 
+use crate::topic_fills::{self, STAND_IN, TopicFill};
+
 /// A key of `--set` with its value.
 type Pair = (String, String);
 
@@ -51,7 +53,7 @@ pub fn extreme<'a>(all: impl Iterator<Item = &'a Properties>, sign: i64) -> Prop
     chosen
 }
 
-fn rank(key: &str, value: &str) -> i64 {
+pub(crate) fn rank(key: &str, value: &str) -> i64 {
     match Fact::of_setting(key) {
         Some(Fact::Acks) if value == "0" => -1,
         fact => fact.map_or(0, |fact| fact.rank(value)),
@@ -99,7 +101,9 @@ pub fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) ->
     let fills = BTreeMap::from_iter(fills.iter().cloned());
     let mut unused = BTreeSet::from_iter(fills.keys());
     let mut settings = Vec::new();
+    let mut of_topics = Vec::new();
     for (id, census) in scenario.cluster_ids().zip(&mut *censuses) {
+        let cluster = scenario.seen_from(id);
         let mut given = Vec::new();
         let mut improvable = BTreeSet::new();
         for (target, value) in &fills {
@@ -116,12 +120,14 @@ pub fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) ->
                 if unread.best.remove(&key).is_some() {
                     improvable.insert(key.clone());
                 }
-                given.push(Properties::from_iter([(key, value.clone())]));
+                match TopicFill::of(&cluster, unread, &key, value) {
+                    Some(fill) => of_topics.push(fill),
+                    None => given.push(Properties::from_iter([(key, value.clone())])),
+                }
                 unused.remove(target);
             }
         }
 
-        let cluster = scenario.seen_from(id);
         for (key, value) in extreme(given.iter(), -1) {
             // No other place can make up for this one any more.
             for unread in &mut census.unread {
@@ -138,6 +144,7 @@ pub fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) ->
     // An ordinary setting settles its key in every place.
     let open = Vec::from_iter(censuses.iter().map(|census| census.unread.clone()));
     *scenario = census::with_settings(scenario, censuses, &settings)?;
+    topic_fills::apply(of_topics, scenario, censuses)?;
     for (census, unread) in censuses.iter_mut().zip(open) {
         census.unread = unread;
     }
@@ -173,7 +180,7 @@ fn changes(cluster: &Scenario, census: &Census, key: &str, value: &str, can_impr
         for topic in census.topics.iter().filter(|topic| !CensusTopic::is_internal(&topic.name)) {
             let Some(own) = of_topic(topic, property).or(defaults.first().cloned()) else { continue };
             let inherits = topic.placement.is_empty() && defaults.first() == Some(&own);
-            if is_worse(&own) || can_improve && inherits {
+            if is_worse(&own) || can_improve && inherits && !topic.name.starts_with(STAND_IN) {
                 settings.push((format!("topic.{}.{property}", topic.name), value.to_owned()));
             }
         }
@@ -189,7 +196,7 @@ fn changes(cluster: &Scenario, census: &Census, key: &str, value: &str, can_impr
 }
 
 /// Returns the distinct values of a property among the producers or the brokers, the worst first.
-fn values(cluster: &Scenario, property: &str) -> Vec<String> {
+pub(crate) fn values(cluster: &Scenario, property: &str) -> Vec<String> {
     let mut all = Vec::new();
     if property == ACKS {
         all.extend(cluster.workload.producers.iter().map(|entry| entry.config.acks.show()));
@@ -203,7 +210,7 @@ fn values(cluster: &Scenario, property: &str) -> Vec<String> {
     all
 }
 
-fn of_topic(topic: &CensusTopic, property: &str) -> Option<String> {
+pub(crate) fn of_topic(topic: &CensusTopic, property: &str) -> Option<String> {
     match property {
         REPLICATION_FACTOR => Some(topic.replication_factor.to_string()),
         _ => topic.properties.get(property).cloned(),
