@@ -87,11 +87,25 @@ fn a_single_site_with_an_unread_value_claims_nothing_about_a_host() {
     let dir = test_dir();
     write_nodes(dir.path(), "k", &[""; 3], "default.replication.factor=3\nmin.insync.replicas=${MIN_ISR}");
     let report = audit(dir.path(), "--cluster k --goal-only", 1);
-    assert!(
-        report.starts_with("GOAL MISSED  the loss of a broker or host cannot be judged (k/k1.properties:6"),
-        "{report}"
-    );
-    assert_contains(first_block(&report), &[SITE, "--set min.insync.replicas@k/k1.properties:6="]);
+    let opening = "GOAL MISSED  the whole cluster goes offline with the only site, which decides the verdict. Whether \
+                   the cluster survives the loss of a broker or host is still open (k/k1.properties:6";
+    assert!(report.starts_with(opening), "{report}");
+    assert!(!report.lines().next().unwrap().contains("DATA LOSS"), "{report}");
+    assert_contains(first_block(&report), &["--set min.insync.replicas@k/k1.properties:6="]);
+}
+
+#[test]
+fn the_first_line_of_a_single_site_has_only_the_marks_of_a_hosts_loss() {
+    let dir = test_dir();
+    write_nodes(dir.path(), "k", &[""; 3], SOUND);
+    let report = audit(dir.path(), "--cluster k --goal-only", 1);
+    let (first, rest) = report.split_once('\n').unwrap();
+    assert!(!first.contains("DATA LOSS") && !first.contains("NO RECOVERY"), "{report}");
+    assert_contains(rest, &["DATA LOSS, NO RECOVERY"]);
+
+    let report = audit(dir.path(), "--cluster k --goal-only --set acks=1", 1);
+    let (of_host, _) = report.lines().next().unwrap().split_once(SITE).unwrap();
+    assert_contains(of_host, &["acks=1", "DATA LOSS"]);
 }
 
 #[test]

@@ -26,15 +26,11 @@ impl Report {
         }
         let Some(miss) = missing.next() else { return (verdict, rest) };
 
-        let marks = self.marks();
-        if let Some((result, site)) = cluster.host_result().zip(cluster.only_site()) {
-            let effect = cluster.effect(site);
-            // The short form has no room for a guess about the racks.
-            let short = cluster.survival_in_one_site().filter(|_| effect == site.effect);
-            let text = short.unwrap_or_else(|| format!("{result}. The goal is missed because {effect}"));
-            return (verdict, cluster.labelled(&(text + &marks)));
+        if let Some(text) = cluster.lead_in_one_site() {
+            return (verdict, cluster.labelled(&text));
         }
 
+        let marks = self.marks();
         // Only the runs show that a cluster meets the goal, and one that relies on a mirror has a smaller one.
         let main = self.by_size()[0];
         let is_met = self.stage != Stage::Analysed && main.meets_goal() && !main.subject.relies_on_mirror;

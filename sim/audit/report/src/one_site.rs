@@ -109,7 +109,7 @@ impl Report {
     fn result(&self) -> String {
         let cluster = &self.clusters[0];
         if let Some(doubt) = cluster.doubt().filter(|_| self.is_undecided()) {
-            return format!("the loss of a broker or host cannot be judged ({doubt})");
+            return format!("whether the cluster survives the loss of a broker or host is still open ({doubt})");
         }
         if let Some(harm) = self.harm() {
             return harm;
@@ -161,10 +161,23 @@ impl Cluster {
         Some(self.hosts.as_ref()?.result())
     }
 
-    /// Returns both results in one clause, if the only site is all that the cluster cannot lose.
-    pub(super) fn survival_in_one_site(&self) -> Option<String> {
-        let hosts = self.hosts.as_ref().filter(|hosts| !hosts.is_undecided() && hosts.harm().is_none())?;
-        Some(hosts.survival(", but not of its only site"))
+    /// Returns the results of both audits, for the first line. Its marks are those of the host's loss, since the loss
+    /// of the only site harms every cluster.
+    pub(super) fn lead_in_one_site(&self) -> Option<String> {
+        let (hosts, site) = (self.hosts.as_ref()?, self.only_site()?);
+        let (result, effect) = (hosts.result(), self.effect(site));
+        if hosts.is_undecided() {
+            // The decided question comes first, since the badge answers that one.
+            let open = sentence(&result);
+            return Some(format!("{effect}, which decides the verdict. {}", open.trim_end_matches('.')));
+        }
+
+        let marks = hosts.marks();
+        // The short form has no room for a guess about the racks.
+        if hosts.harm().is_none() && effect == site.effect {
+            return Some(hosts.survival(", but not of its only site") + &marks);
+        }
+        Some(format!("{result}{marks}. The goal is missed because {effect}"))
     }
 
     /// Returns the JSON line of that audit.
