@@ -433,6 +433,33 @@ fn no_goal_is_missed_for_lack_of_a_mirror_that_was_not_read() {
 }
 
 #[test]
+fn a_mirror_container_with_the_variables_of_a_broker_is_an_unread_mirror() {
+    let dir = test_dir();
+    let root = dir.path();
+    let service = |name: &str, image: &str| {
+        format!(
+            "  {name}:\n    {image}\n    environment: {{KAFKA_CFG_NODE_ID: 0, KAFKA_CFG_PROCESS_ROLES: 'controller,broker', \
+             KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@{name}:9093', FROM: 'kafka-spoke1:9092', TO: 'kafka-hub:9092'}}\n"
+        )
+    };
+    let brokers = ["kafka-hub", "kafka-spoke1"].map(|name| service(name, "image: bitnami/kafka:3.6")).concat();
+    write(root, "compose.yaml", format!("services:\n{brokers}{}", service("copy-spoke1", "build: copy")));
+    write(root, "copy/Dockerfile", "FROM bitnami/kafka:3.6\nCOPY run.sh mm2.template /own/\nCMD /own/run.sh\n");
+    write(
+        root,
+        "copy/run.sh",
+        "#!/bin/sh\nenvsubst < /own/mm2.template > /tmp/mm2\nconnect-mirror-maker.sh /tmp/mm2\n",
+    );
+    let template = "clusters = A, B\nA.bootstrap.servers = ${FROM}\nB.bootstrap.servers = ${TO}\nA->B.enabled = true\n";
+    write(root, "copy/mm2.template", template);
+
+    let import = import_in(root, &["."]).unwrap();
+    for expected in ["2 clusters: hub, spoke1", "mm2.template:4: a mirror that is declared here was not read"] {
+        assert!(import.remarks.contains(expected), "{}", import.remarks);
+    }
+}
+
+#[test]
 fn a_mirror_that_cannot_work_is_left_out_with_its_reason() {
     let dir = test_dir();
     let root = dir.path();

@@ -227,9 +227,9 @@ fn release(sources: &[Source], answers: &Answers, findings: &mut Findings) -> Op
         let text = format!(
             "Kafka {oldest} with its known bugs; the files specify {release}, whose KRaft mode is not simulated"
         );
-        findings.assume(first.place(""), text);
+        findings.assume(named.place(first), text);
         return Some(oldest);
     };
-    findings.assume(first.place(""), named.remark(release));
+    findings.assume(named.place(first), named.remark(release));
     Some(release)
 }

@@ -88,7 +88,7 @@ pub(crate) fn import(
     let known = ensemble.iter().find_map(|source| source.zookeeper).map(Version::Release);
     let zookeeper = answers.zookeeper.or(known).and_then(Version::release);
     if let (Some(named), Some(release), None) = (&named, kafka.and_then(Version::release), answers.kafka) {
-        findings.assume(brokers[0].place(""), named.remark(release));
+        findings.assume(named.place(&brokers[0]), named.remark(release));
     }
 
     if let (Some(release), None, Some(source)) = (zookeeper, answers.zookeeper, ensemble.first()) {

@@ -57,7 +57,8 @@ impl Reader<'_, '_> {
         };
         let build = built.map(|built| built.file.steps.clone()).unwrap_or_default();
         let has_known_image = built.is_some_and(|built| !built.has_own_base());
-        Launch { build, main, post_start, is_whole, has_known_image, ..Launch::default() }
+        let built_version = built.and_then(|built| built.file.version.clone());
+        Launch { build, built_version, main, post_start, is_whole, has_known_image, ..Launch::default() }
     }
 
     /// Returns the words of `command` or `entrypoint`. Adds the host's variables in them to `supplied`.

@@ -4,11 +4,13 @@ use faultline_scenario::yaml::node::Node;
 
 use super::dockerfile::Dockerfile;
 use super::images::Image;
+use super::launch::{Content, Step, joined};
 use super::programs;
 use crate::Beside;
 use crate::compose::environment;
 use crate::compose::project::{normal, sibling_path};
 use crate::compose::variables::{self, Variables, fill};
+use crate::setup::paths;
 
 /// A Dockerfile and its build context directory.
 pub(crate) struct Built {
@@ -42,6 +44,42 @@ impl Built {
         let file = Dockerfile::read(&normal(&sibling_path(compose_file, &path)), &text, &dir, &arguments);
         // Ignore a neighbouring Dockerfile that builds something unrelated.
         (build.is_some() || text.to_lowercase().contains("kafka")).then_some(Self { dir, file })
+    }
+
+    /// Finds the Dockerfile of a pod's custom image next to its manifest. Nothing links the two, so the Dockerfile has to
+    /// install Kafka itself and start a broker.
+    pub(crate) fn next_to(manifest: &str, image: &Image, read_file: Beside<'_>) -> Option<Self> {
+        let name = image.program();
+        if !image.is_own() || image.is_zookeeper() || !name.contains("kafka") || programs::is_kafka_companion(name) {
+            return None;
+        }
+
+        let path = normal(&sibling_path(manifest, "Dockerfile"));
+        let mut file = Dockerfile::read(&path, &read_file("Dockerfile")?, ".", &Variables::new());
+        // The build context may be a directory further up, from which the sources lead back here.
+        for step in &mut file.steps {
+            if let Step::Copy(mount) = step
+                && let Content::Project(source) = &mut mount.content
+                && [".sh", ".properties"].iter().any(|end| source.ends_with(end))
+                && let Some((_, name)) = source.rsplit_once('/')
+                && read_file(source).is_none()
+            {
+                *source = name.to_owned();
+            }
+        }
+
+        let command = joined(&file.argv(None));
+        let starts_broker = |text: &str| text.contains("kafka-server-start");
+        let is_start_script = |step: &Step| {
+            let Step::Copy(mount) = step else { return false };
+            let Content::Project(source) = &mount.content else { return false };
+            source.ends_with(".sh")
+                && command.contains(paths::name(source))
+                && read_file(source).is_some_and(|script| starts_broker(&script))
+        };
+        let is_of_broker = starts_broker(&command) || file.steps.iter().any(is_start_script);
+        let built = Self { dir: ".".to_owned(), file };
+        (is_of_broker && built.base().is_none() && !built.has_own_base()).then_some(built)
     }
 
     /// Returns the base image, if it is a Kafka or ZooKeeper image.

@@ -16,17 +16,10 @@ const SERVERS: &[&str] = &[
 ];
 /// Scripts that start ZooKeeper: from Kafka, from ZooKeeper and from the Kubernetes tutorial.
 const ZOOKEEPERS: &[&str] = &["zookeeper-server-start", "zkServer", "start-zookeeper"];
-/// Kafka programs that are not servers.
-const TOOLS: &[&str] = &[
-    "kafka-topics",
-    "kafka-ready",
-    "kafka-console",
-    "kafka-configs",
-    "kafka-acls",
-    "mirror-maker",
-    "connect-distributed",
-    "connect-standalone",
-];
+/// Kafka programs that are not servers, and end by themselves.
+const TOOLS: &[&str] = &["kafka-topics", "kafka-ready", "kafka-console", "kafka-configs", "kafka-acls"];
+/// Kafka programs that are not servers, and keep running.
+const SERVICES: &[&str] = &["mirror-maker", "connect-distributed", "connect-standalone"];
 
 /// Whether the command starts a broker or a ZooKeeper server.
 pub(crate) fn starts_server(command: &str) -> bool {
@@ -45,7 +38,12 @@ pub(super) fn starts_zookeeper_alone(command: &str) -> bool {
 
 /// Whether the command runs one of Kafka's tools.
 pub(crate) fn runs_tool(command: &str) -> bool {
-    TOOLS.iter().any(|tool| command.contains(tool))
+    TOOLS.iter().chain(SERVICES).any(|tool| command.contains(tool))
+}
+
+/// Whether the program is one of Kafka's tools that keep running.
+pub(super) fn is_service(program: &str) -> bool {
+    SERVICES.iter().any(|service| program.contains(service))
 }
 
 /// Whether the command ends with one of Kafka's tools, and nothing before that could have started a server.

@@ -316,3 +316,73 @@ fn the_functions_of_bitnamis_library_edit_the_file() {
                   kafka_server_conf_set min.insync.replicas 7; replace_in_file $F '(replicas)=7' '\\1=2'";
     assert_eq!(certain_min_isr(&read(&with_init_script("kafka:3.6.0", BASE, script, "emptyDir: {}"), &[])), Some(2));
 }
+
+const KRAFT_NODE: &str = "{KAFKA_CFG_NODE_ID: 0, KAFKA_CFG_PROCESS_ROLES: 'controller,broker', \
+    KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@kafka:9093', KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093', \
+    KAFKA_CFG_CONTROLLER_LISTENER_NAMES: CONTROLLER}";
+
+#[test]
+fn a_container_whose_scripts_only_start_a_tool_is_no_broker() {
+    let project = format!(
+        "services:\n  kafka:\n    image: bitnami/kafka:3.6\n    environment: {KRAFT_NODE}\n  \
+         second:\n    build: second\n    environment: {}\n",
+        KRAFT_NODE.replace("ID: 0", "ID: 1").replace("controller,broker", "broker")
+    );
+    for (script, brokers) in [
+        ("/opt/bitnami/kafka/bin/connect-mirror-maker.sh /tmp/mm2.config", 1),
+        ("connect-distributed.sh /tmp/worker &\nwait", 1),
+        ("kafka-topics.sh --list", 1),
+        ("/opt/bitnami/scripts/kafka/run.sh &\nconnect-mirror-maker.sh /tmp/mm2.config", 2),
+        ("/opt/unknown.sh\nconnect-mirror-maker.sh /tmp/mm2.config", 2),
+        ("service kafka start\nkafka-topics.sh --list", 2),
+    ] {
+        let files = [
+            ("second/Dockerfile", "FROM bitnami/kafka:3.6\nCOPY run.sh inner.sh /opt/own/\nCMD /opt/own/run.sh\n"),
+            ("second/run.sh", "#!/bin/bash\nset -e\n/opt/own/inner.sh\n"),
+            ("second/inner.sh", &format!("#!/bin/bash\n{script}\n")),
+        ];
+        assert_eq!(read(&project, &files).cluster.kafka.brokers.len(), brokers, "{script}");
+    }
+}
+
+#[test]
+fn a_pod_runs_the_start_script_of_the_dockerfile_next_to_its_manifest() {
+    let dockerfile =
+        "FROM debian\nENV KAFKA_VERSION=3.7.0\nCOPY ./deploy/kafka/start.sh /\nENTRYPOINT [\"/start.sh\"]\n";
+    let script = "#!/bin/bash\nif [[ $ENABLED == true ]]; then\n\
+        echo min.insync.replicas=2 >> /opt/kafka/config/server.properties\n\
+        exec kafka-server-start.sh /opt/kafka/config/server.properties\nfi\n";
+    let import = |value: &str| {
+        let pod = format!(
+            "containers:\n- image: own/kafka\n  env: [{{name: KAFKA_ZOOKEEPER_CONNECT, value: 'zk:2181'}}, \
+             {{name: KAFKA_BROKER_ID, value: '-1'}}, {{name: ENABLED, value: '{value}'}}]"
+        );
+        read(&stateful_set(&pod), &[("Dockerfile", dockerfile), ("start.sh", script)])
+    };
+
+    let started = import("true");
+    assert_eq!(min_isr(&started), [2, 2]);
+    assert!(has_remark(&started, "Dockerfile:2: Kafka 3.7.0"), "{:?}", started.remarks());
+    assert!(!has_remark(&started, "does not reach"));
+    assert!(has_remark(&import("false"), "does not reach `kafka-server-start`"));
+}
+
+#[test]
+fn an_unknown_image_is_assumed_to_number_its_pods() {
+    let set = |name: &str, role: &str, listener: &str| {
+        let pod = format!(
+            "containers:\n- image: own/node\n  volumeMounts: [{{name: own, mountPath: /own}}]\n\
+             volumes: [{{name: own, configMap: {{name: {name}}}}}]"
+        );
+        format!(
+            "{}---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: {name}}}\ndata:\n  server.properties: |\n    \
+             process.roles={role}\n    listeners={listener}://:9093\n    controller.listener.names=CONTROLLER\n    \
+             controller.quorum.voters=1@quorum-0.quorum:9093,2@quorum-1.quorum:9093\n",
+            stateful_set(&pod).replace("name: kafka", &format!("name: {name}"))
+        )
+    };
+    let sets = [set("kafka", "broker", "PLAINTEXT"), set("quorum", "controller", "CONTROLLER")];
+    let imported = read(&sets.join("---\n"), &[]);
+    assert_eq!(Vec::from_iter(imported.cluster.kafka.brokers.iter().map(|broker| broker.id.0)), [100, 101]);
+    assert!(has_remark(&imported, "`quorum`; its image is assumed to number the pods by their ordinals: 1, 2"));
+}

@@ -17,6 +17,8 @@ pub(crate) struct Dockerfile {
     pub(super) base: String,
     /// `ENV` and `ARG` values, in order.
     pub(crate) variables: Vec<(String, String)>,
+    /// The value of `KAFKA_VERSION`.
+    pub(crate) version: Option<Word>,
     /// Source and destination of each `COPY` and `ADD`.
     pub(super) copied: Vec<(String, String)>,
     /// The `COPY`, `ADD` and `RUN` instructions.
@@ -61,6 +63,9 @@ impl Dockerfile {
                 "ENV" | "ARG" => {
                     for (name, value) in assignments(rest) {
                         let value = arguments.get(&name).cloned().unwrap_or_else(|| fill(&value, &known));
+                        if name.eq_ignore_ascii_case("KAFKA_VERSION") {
+                            last.version = Some(Word { text: value.clone(), origin: instruction.origin.clone() });
+                        }
                         known.insert(name.clone(), value.clone());
                         last.variables.retain(|(earlier, _)| *earlier != name);
                         last.variables.push((name, value));

@@ -7,6 +7,8 @@ use crate::setup::{Origin, Text};
 pub(crate) struct Launch {
     /// The instructions of the image's Dockerfile that change its files.
     pub(crate) build: Vec<Step>,
+    /// The value of `KAFKA_VERSION` in that Dockerfile.
+    pub(crate) built_version: Option<Word>,
     /// The pod's init containers.
     pub(crate) init: Vec<Process>,
     pub(crate) main: Process,

@@ -8,6 +8,7 @@
 //! - [`launch`] describes a container's commands and mounts, and [`files`] finds the files that the commands use.
 //! - [`run`] runs the commands in the interpreter, and [`outcome`] turns the result into the server's settings.
 //! - [`hooks`] covers the scripts that an entry point or the kubelet runs, and [`confluent`] the step `configure`.
+//! - [`node_ids`] numbers the pods whose image is assumed to set `node.id`.
 //! - [`zookeeper_variables`] translates environment variables to lines of `zoo.cfg`.
 
 pub(crate) mod built;
@@ -22,6 +23,7 @@ mod hooks;
 mod image_tests;
 pub(crate) mod images;
 pub(crate) mod launch;
+mod node_ids;
 mod outcome;
 pub(crate) mod programs;
 mod run;
@@ -261,6 +263,7 @@ pub(super) fn sources(
 ) -> (Vec<Source>, Vec<Source>) {
     let mut brokers = Vec::new();
     let mut servers = Vec::new();
+    let mut replicated = Vec::new();
     for (container, sites) in containers.iter().zip(sites(containers, aliases, findings)) {
         // In Kubernetes a short name resolves within the pod's own namespace.
         let local = containers.iter().filter(|other| other.region.is_some() && other.region == container.region);
@@ -277,6 +280,7 @@ pub(super) fn sources(
         }
 
         if container.is_broker() {
+            let start = brokers.len();
             for (ordinal, name) in container.machines().into_iter().enumerate() {
                 let machine = if container.on_host { None } else { Some(name) };
                 let site = sites[ordinal].clone();
@@ -292,6 +296,7 @@ pub(super) fn sources(
                 }
                 brokers.push(source);
             }
+            replicated.push((container, start..brokers.len()));
         } else if container.is_zookeeper() {
             let is_replacing =
                 container.mounted.as_ref().is_some_and(|mounted| !mounted.merges && !container.image.merges());
@@ -301,6 +306,10 @@ pub(super) fn sources(
                 container.machines().into_iter().zip(sites).filter_map(|(name, site)| Some((name, site?)));
             servers.push(Source { machine, server_sites: server_sites.collect(), ..container.server(aliases) });
         }
+    }
+
+    for (container, pods) in replicated {
+        node_ids::assume(container, pods, &mut brokers, findings);
     }
 
     list_ensemble(containers, &mut servers, findings);
@@ -564,7 +573,8 @@ impl Container {
         };
         let is_tool = command::runs_tool(&self.command) || command::is_shell(&self.command) || self.replaces_entry;
         let runs_only_tool = || command::runs_only_tool(&launch::joined(&self.launch.main.words));
-        is_tool && !self.starts_server() && (!self.environment.iter().any(listens) || runs_only_tool())
+        self.outcome.is_tool
+            || is_tool && !self.starts_server() && (!self.environment.iter().any(listens) || runs_only_tool())
     }
 
     fn report_unread(&self, line: usize, hidden: Hidden, problem: &str, findings: &mut Findings) {
@@ -797,8 +807,12 @@ impl Container {
     /// Returns the version of Kafka, if the image or a variable names it.
     fn release(&self) -> Option<Named> {
         let named = self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
-        let tagged = self.image.kafka();
-        let named = named.and_then(|(_, version, _)| Named::parse(version));
+        let tagged = self.image.kafka().map(|tagged| tagged.at(&self.file, self.line));
+        let named = named.and_then(|(_, version, _)| {
+            let built = self.launch.built_version.as_ref().filter(|built| built.text == *version);
+            let (file, line) = built.map_or((&*self.file, self.line), |built| (&*built.origin.file, built.origin.line));
+            Some(Named::parse(version)?.at(file, line))
+        });
         // For a custom image, prefer the version in the variables, since the tag may be a build number.
         if self.image.is_own() { named.or(tagged) } else { tagged.or(named) }
     }

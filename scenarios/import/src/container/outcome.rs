@@ -29,6 +29,8 @@ pub(crate) struct Outcome {
     pub(super) argv: Vec<String>,
     /// The kind of server that the commands start themselves.
     pub(super) starts: Option<Kind>,
+    /// Whether the commands run one of Kafka's tools, and no server.
+    pub(super) is_tool: bool,
     /// The server's whole file, and its kind.
     file: Option<(Kind, Source)>,
     /// Whether variables may be applied on top of `file`.
@@ -109,6 +111,10 @@ impl Container {
     }
 
     fn outcome(&self, runner: &Runner<'_>, run: &Run, pod: Option<&str>) -> Outcome {
+        if run.is_tool {
+            return Outcome { is_tool: true, ..Outcome::default() };
+        }
+
         let mut findings = Findings { assumptions: run.remarks.clone(), ..Findings::default() };
         let mut outcome = Outcome { environment: self.exported(run), ..Outcome::default() };
 
@@ -137,6 +143,10 @@ impl Container {
             let kind = if is_zookeeper { Kind::Ensemble } else { Kind::Broker };
             self.read_file(kind, text, &mut outcome, &mut findings);
             self.read_arguments(&mut outcome, &mut findings);
+            if self.launch.is_whole && run.handover.is_none() && !is_zookeeper && runner.mentions_broker() {
+                let problem = "with this container's variables, its start script does not reach `kafka-server-start`";
+                findings.unread(Place { file: &self.file, line: self.line }, Hidden::Edited(None), problem);
+            }
         }
 
         // The variables may still override the lines of a file in the image.

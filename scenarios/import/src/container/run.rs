@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use super::command::{is_service, runs_tool};
 use super::confluent::{self, CONFIGURE, LAUNCH};
 use super::files::Finder;
 use super::launch::{Content, Launch, Mount, Process, Step, Word, joined};
@@ -40,6 +41,8 @@ const LAUNCHERS: &[&str] = &["/", ".sh", "kafka", "zk", "zoo", "start", "run", "
 /// forgotten by the interpreter.
 const OF_SYSTEM: &[&str] =
     &["HOME", "PATH", "DIR", "USER", "JAVA", "VERSION", "LANG", "BASH", "RANDOM", "SERVICE_", "_PORT", "_ID", "UID"];
+/// Programs that start the server that their arguments name.
+const MANAGERS: &[&str] = &["systemctl", "service", "confluent", "kafka-run-class", "kafka-run-class.sh"];
 /// Programs that only run their arguments.
 const WRAPPERS: &[&str] = &["tini", "dumb-init", "__cacert_entrypoint.sh"];
 
@@ -59,6 +62,8 @@ pub(super) struct Run {
     /// The variables with which the container's own command started.
     pub(super) environment: Vec<Variable>,
     pub(super) handover: Option<Handover>,
+    /// Whether the commands run one of Kafka's tools, and nothing that may start a server.
+    pub(super) is_tool: bool,
     pub(super) remarks: Vec<Note>,
 }
 
@@ -146,6 +151,11 @@ impl<'a> Runner<'a> {
         self.finder.is_named(key)
     }
 
+    /// Returns whether a command or one of its scripts mentions the program that starts a broker.
+    pub(super) fn mentions_broker(&self) -> bool {
+        self.mentions("kafka-server-start") || self.mentions("kafka-server-start.sh")
+    }
+
     /// Runs one replica. `pod` is its name, if that is known in advance.
     pub(super) fn run(&self, pod: Option<&str>) -> Run {
         let mut volumes = Volumes::default();
@@ -193,7 +203,7 @@ impl<'a> Runner<'a> {
         };
         let programs = RefCell::new(Vec::new());
         let run = self.execute(main, first, files, pod, &|program| {
-            if may_launch(program) && is_of_image(program) {
+            if is_of_image(program) {
                 programs.borrow_mut().push(program.to_owned());
             }
             ENTRY_POINTS.iter().any(|end| program.ends_with(end)) && is_of_image(program)
@@ -206,8 +216,14 @@ impl<'a> Runner<'a> {
             return run;
         }
 
+        // A script that was not found leaves doubts, and may start anything.
+        let programs = programs.into_inner();
+        if run.unnamed.doubts.is_empty() && are_of_tool(&programs) {
+            return Run { is_tool: true, ..run };
+        }
+
         // Something has to start the server, and the last unknown program is the one that keeps the container running.
-        match programs.into_inner().pop() {
+        match programs.into_iter().rfind(|program| may_launch(program)) {
             Some(last) => self.execute(main, first, files, pod, &|program| program == last),
             None => run,
         }
@@ -305,6 +321,7 @@ impl<'a> Runner<'a> {
             files: left,
             environment,
             handover,
+            is_tool: false,
             remarks: machines.remarks,
         }
     }
@@ -389,6 +406,14 @@ fn may_launch(program: &str) -> bool {
     let is_of_system = ["/bin/", "/usr/bin/"].iter().any(|dir| program.strip_prefix(dir) == Some(name));
     let program = if is_of_system { name } else { program };
     !is_tool && name != "truncate" && LAUNCHERS.iter().any(|word| program.contains(word))
+}
+
+/// Returns whether one of Kafka's tools keeps the container running, and no other program may start a server.
+fn are_of_tool(programs: &[String]) -> bool {
+    let is_tool = |program: &String| runs_tool(paths::name(program));
+    let may_start = |program: &String| may_launch(program) || MANAGERS.contains(&paths::name(program));
+    (programs.last().is_some_and(is_tool) || programs.iter().any(|program| is_service(paths::name(program))))
+        && programs.iter().all(|program| is_tool(program) || !may_start(program))
 }
 
 /// Returns whether `program` names the file at `path`, directly or through `PATH`.

@@ -325,7 +325,8 @@ impl Sorted {
                 lacks_mirror |= is_excluded;
                 continue;
             }
-            if !unread::is_configuration(file, text) {
+            let is_rendered = unread::is_template(text) && referred.values().any(|other| other == text);
+            if is_rendered || !unread::is_configuration(file, text) {
                 let step = "Save its properties as mm2.properties, or its connector as a .json file, and pass that too";
                 unread::report(import, &place, step);
                 lacks_mirror = true;

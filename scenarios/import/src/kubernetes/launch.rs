@@ -5,8 +5,11 @@ use faultline_scenario::yaml::node::Node;
 use super::config_maps::{ConfigMaps, items};
 use super::{environment, expand_references};
 use crate::compose::variables;
+use crate::container::built::Built;
+use crate::container::images::Image;
 use crate::container::launch::{Content, Launch, Mount, Process, Word};
 use crate::setup::{Origin, paths};
+use crate::{Beside, Findings, Place};
 
 /// A pod, with the file and the namespace of its workload.
 pub(super) struct Pod<'a> {
@@ -17,7 +20,21 @@ pub(super) struct Pod<'a> {
 }
 
 impl Pod<'_> {
-    pub(super) fn launch(&self, container: &Node) -> Launch {
+    pub(super) fn launch(
+        &self,
+        container: &Node,
+        image: &Image,
+        read_file: Beside<'_>,
+        findings: &mut Findings,
+    ) -> Launch {
+        let Some(built) = Built::next_to(self.file, image, read_file) else { return self.declared(container) };
+        let text = format!("the image `{}` is built from the Dockerfile next to this file", image.program());
+        findings.assume(Place { file: self.file, line: container.at.line }, text);
+        self.with_dockerfile(container, &built)
+    }
+
+    /// Returns the commands that the manifest itself declares.
+    fn declared(&self, container: &Node) -> Launch {
         let all = items(self.spec, "initContainers");
         let process =
             |(index, init)| Process { empty_dirs: self.empty_dirs(init, &all[..index]), ..self.process(init) };
@@ -34,6 +51,30 @@ impl Pod<'_> {
             main: self.process(container),
             is_whole: container.get("command").is_some(),
             ..Launch::default()
+        }
+    }
+
+    /// Like [`Self::declared`], for a container whose image has this Dockerfile.
+    fn with_dockerfile(&self, container: &Node, built: &Built) -> Launch {
+        let mut launch = self.declared(container);
+        let main = &mut launch.main;
+        if container.get("command").is_none() {
+            let arguments = std::mem::take(&mut main.words);
+            main.words = built.file.argv(Some(arguments).filter(|words| !words.is_empty()));
+        }
+        if main.dir.is_empty() {
+            main.dir.clone_from(&built.file.dir);
+        }
+
+        let own = variables::of(&main.environment);
+        let inherited = built.file.variables.iter().filter(|(name, _)| !own.contains_key(name));
+        main.environment.splice(0..0, inherited.map(|(name, value)| (name.clone(), value.clone(), container.at.line)));
+        Launch {
+            build: built.file.steps.clone(),
+            built_version: built.file.version.clone(),
+            is_whole: true,
+            has_known_image: true,
+            ..launch
         }
     }
 

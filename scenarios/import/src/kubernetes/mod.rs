@@ -85,13 +85,15 @@ pub(super) fn read(
         let pod = pod_of(node);
         for (index, container) in items(pod, "containers").iter().enumerate() {
             let namespace = resources::namespace(node);
-            let launch = Pod { spec: pod, file: document.file, namespace, maps: &maps }.launch(container);
+            let image = Image::new(container.text("image").unwrap_or_default().to_owned());
+            let own = Pod { spec: pod, file: document.file, namespace, maps: &maps };
+            let launch = own.launch(container, &image, read_file, findings);
 
             let mut container = Container {
                 file: document.file.to_owned(),
                 line: container.at.line,
                 name: name.to_owned(),
-                image: Image::new(container.text("image").unwrap_or_default().to_owned()),
+                image,
                 environment: launch.main.environment.clone(),
                 replaces_entry: container.get("command").is_some(),
                 command: maps.with_scripts(pod, joined(&launch.main.words)),

@@ -10,6 +10,7 @@ use crate::census::accounting::shell_word;
 use crate::census::statements::is_comment;
 use crate::input::detect::{is_yaml, kind_of_options};
 use crate::properties::script::is_script;
+use crate::properties::source::has_placeholder;
 use crate::{Import, Kind, Remark};
 
 /// Returns the first line that enables a flow, or names the class of the source connector.
@@ -39,6 +40,11 @@ pub(crate) fn is_configuration(file: &str, text: &str) -> bool {
         return connectors::has_resource(text) && text.contains("\nkind: KafkaConnector");
     }
     connectors::is_its(text) || !is_script(file, text) && kind_of_options(file, text) == Some(Kind::MirrorMaker)
+}
+
+/// Returns whether a mirror's properties leave the address of a cluster to the command that renders them.
+pub(crate) fn is_template(text: &str) -> bool {
+    text.lines().any(|line| !is_comment(line) && line.contains(".bootstrap.servers") && has_placeholder(line))
 }
 
 /// Reports the mirror at `place`, which the instruction `step` would import. It may copy any cluster without a mirror.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::Findings;
 use crate::properties::address::{is_local, is_same};
 use crate::properties::brokers::BrokerFile;
+use crate::properties::source::has_placeholder;
 use crate::properties::zoo_cfg::ZooCfg;
 
 /// The single host of a tutorial set-up.
@@ -37,12 +38,21 @@ pub(crate) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
     let names: Vec<String> = unnamed.iter().map(|broker| format!("`{}`", own(broker))).collect();
     let names = names.join(", ");
     let text = if unnamed.len() == brokers.len() {
-        format!("no listener specifies a host; the brokers' hosts are called {names}")
+        let reason =
+            if has_open_host(first) { "the listeners' host is a placeholder" } else { "no listener specifies a host" };
+        format!("{reason}; the brokers' hosts are called {names}")
     } else {
         format!("the hosts of the other brokers are called {names}")
     };
     findings.assume(place, text);
     brokers.iter().map(|broker| named(broker).unwrap_or_else(|| own(broker))).collect()
+}
+
+/// Returns whether a listener of the broker has a placeholder for its host.
+fn has_open_host(broker: &BrokerFile) -> bool {
+    let options = ["advertised.listeners", "listeners"].into_iter().filter_map(|key| broker.source.option(key));
+    let mut addresses = options.flat_map(|option| option.value.split(',')).filter_map(|text| text.split_once("://"));
+    addresses.any(|(_, address)| has_placeholder(address.rsplit_once(':').map_or(address, |(host, _)| host)))
 }
 
 /// Returns each ZooKeeper server's host name.

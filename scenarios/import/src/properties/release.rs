@@ -11,7 +11,7 @@ use faultline_types::release::Release;
 
 use super::brokers::modelled_protocol;
 use super::source::Source;
-use crate::{AnyKafka, Findings};
+use crate::{AnyKafka, Findings, Place};
 
 /// A Kafka version that a file specifies.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,6 +20,8 @@ pub(crate) struct Named {
     pub(crate) release: AnyKafka,
     /// The version as written, if it is not known.
     unknown: Option<String>,
+    /// The file and line that specify it, if they are not those of the broker's properties.
+    origin: Option<(String, usize)>,
 }
 
 impl Named {
@@ -27,7 +29,7 @@ impl Named {
     /// series. A version outside the known range maps to the newest or the oldest known one.
     pub(crate) fn parse(name: &str) -> Option<Self> {
         if let Ok(release) = AnyKafka::parse(name) {
-            return Some(Self { release, unknown: None });
+            return Some(Self { release, unknown: None, origin: None });
         }
         let of_line = || AnyKafka::parse(name.rsplit_once('.')?.0).ok();
         let newest = || {
@@ -37,7 +39,17 @@ impl Named {
         };
         let earlier = || ProtocolVersion::parse(modelled_protocol(name)).ok().map(KafkaRelease::of_protocol);
         let release = of_line().or_else(newest).or_else(|| earlier().map(AnyKafka::ZooKeeper))?;
-        Some(Self { release, unknown: Some(name.to_owned()) })
+        Some(Self { release, unknown: Some(name.to_owned()), origin: None })
+    }
+
+    /// Records the line that specifies the version.
+    pub(crate) fn at(self, file: &str, line: usize) -> Self {
+        Self { origin: Some((file.to_owned(), line)), ..self }
+    }
+
+    /// Returns the line that specifies the version, or else the end of the broker's properties.
+    pub(crate) fn place<'a>(&'a self, broker: &'a Source) -> Place<'a> {
+        self.origin.as_ref().map_or_else(|| broker.place(""), |(file, line)| Place { file, line: *line })
     }
 
     /// Returns the version as the file has it.

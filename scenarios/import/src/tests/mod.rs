@@ -277,7 +277,7 @@ const ACCEPTED: &[(&str, usize, &str, &str, &[&str])] = &[
         &[
             "b1:1: there are 2 brokers, one per ZooKeeper server (change with --brokers)",
             "b1:3: `zookeeper` resolves to all 2 ZooKeeper servers",
-            "b1:2: no listener specifies a host; the brokers' hosts are called `kafka1`, `kafka2`",
+            "b1:2: the listeners' host is a placeholder; the brokers' hosts are called `kafka1`, `kafka2`",
             "zoo.cfg:4: the ZooKeeper servers are numbered from 1 to 2 in the order of their ids",
         ],
     ),
