@@ -6,6 +6,7 @@ mod charts;
 mod ineffective;
 mod inputs;
 mod json;
+mod machines;
 mod mirrored;
 mod mutations;
 mod projects;

@@ -242,7 +242,7 @@ impl Evidence {
             && brokers.iter().all(|broker| broker.config.rack.is_none())
             && brokers.iter().any(|broker| broker.host != brokers[0].host)
         {
-            census.guess("All brokers are assumed to be in one site; set broker.rack, or pass --sites.".to_owned());
+            census.guess(crate::place::unread::ONE_SITE.to_owned());
         }
 
         if workload.named_topics.is_empty() && answers.replication_factor.is_none() {

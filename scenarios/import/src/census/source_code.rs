@@ -40,10 +40,9 @@ pub(crate) fn weak_acks(text: &str) -> Option<usize> {
     // `racks` contains `acks`, and says nothing about producers.
     let keeps_default =
         !["acks", "idempot", "transactional"].iter().any(|word| text.replace("racks", "").contains(word));
-    let has_weak_default = |line: &str| {
-        let is_created = |(library, call): &(&str, &str)| text.contains(library) && line.contains(call);
-        keeps_default && !is_comment(line) && !is_definition(line) && WEAK_BY_DEFAULT.iter().any(is_created)
-    };
+    let weak = Vec::from_iter(WEAK_BY_DEFAULT.iter().filter(|(library, _)| keeps_default && text.contains(library)));
+    let has_weak_default =
+        |line: &str| weak.iter().any(|(_, call)| line.contains(call)) && !is_comment(line) && !is_definition(line);
     text.lines().position(|line| is_candidate(line) && is_weak(line) || has_weak_default(line)).map(|index| index + 1)
 }
 

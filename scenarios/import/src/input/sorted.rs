@@ -111,6 +111,11 @@ impl Sorted {
         for path in &selection.paths {
             sorted.add_file(storage, path)?;
         }
+        for (name, text) in &mut sorted.descriptions {
+            if let Some(filled) = selection.filled.get(name) {
+                text.clone_from(filled);
+            }
+        }
         Ok(Self { selection, ..sorted })
     }
 
@@ -148,6 +153,7 @@ impl Sorted {
             !is_rendered_json(text)
                 && !super::detect::is_json(name)
                 && !connectors::is_its(text)
+                && !self.selection.filled.contains_key(name)
                 && !name.starts_with("helm ")
                 && !name.contains("kustomize ")
         };
@@ -552,6 +558,14 @@ impl Sorted {
         let mut seen = BTreeSet::from_iter(listings.map(|(file, _)| normal(Path::new(file))));
         texts.retain(|text| seen.insert(normal(Path::new(text.file))));
         accounting::apply(import, &texts, excluded);
+
+        let mut scripts = [borrowed(&self.brokers), borrowed(&self.ensemble)].concat();
+        scripts.retain(crate::setup::is_script);
+        let sites = self.selection.spread_at.as_ref().and_then(|place| crate::place::unread::sites(import, place));
+        for unread in sites.into_iter().chain(crate::place::unread::quorum(import, &scripts, &texts)) {
+            import.remarks.push(Remark::unread(&unread));
+            import.censuses[first].add_unread(unread);
+        }
 
         let is_unused = |text: &&Text<'_>| {
             !text.is_read

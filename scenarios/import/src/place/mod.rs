@@ -4,11 +4,13 @@
 //! - [`voter_sites`] derives a voter's site from its host name.
 //! - [`zones`] recognises the availability zones of cloud providers, which decide the assumed latency between sites.
 //! - [`site_groups`] guesses which racks fail together.
+//! - [`unread`] marks an assumed layout that the files contradict.
 
 pub(crate) mod machines;
 pub(crate) mod site_groups;
 #[cfg(test)]
 mod site_tests;
+pub(crate) mod unread;
 pub(crate) mod voter_sites;
 pub(crate) mod zones;
 

@@ -4,7 +4,8 @@
 //! that lies directly in it, or else for the only one below it.
 //!
 //! `kustomization` finds the files that a kustomization refers to, and `topics` assigns `KafkaTopic` resources to
-//! deployments. `mirrors` joins the deployments that a mirror connects, and `scripts` tells whose a script is.
+//! deployments. `mirrors` joins the deployments that a mirror connects, and `scripts` tells whose a script is and
+//! which machines run it.
 
 mod deployments;
 mod kustomization;
@@ -13,7 +14,7 @@ mod scripts;
 mod topics;
 mod tree;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use faultline_scenario::census::{ACKS, Fact, Unread};
@@ -32,7 +33,7 @@ use crate::input::detect::is_application;
 use crate::input::storage::NO_CLUSTER;
 use crate::mirror_maker::unread;
 use crate::remarks::summary;
-use crate::terraform::embedded;
+use crate::terraform::{embedded, templates};
 use crate::{Remark, Storage};
 
 /// Most deployments that a message lists.
@@ -57,6 +58,10 @@ pub(crate) struct Selection {
     pub(crate) doubtful: BTreeSet<String>,
     /// The files, directories and lines (`FILE:LINE`) that the user has excluded, in normal form.
     pub(crate) excluded: BTreeSet<PathBuf>,
+    /// The line (`FILE:LINE`) at which Terraform spreads the deployment's machines over zones or subnets.
+    pub(crate) spread_at: Option<String>,
+    /// The text of the manifests that Terraform fills in, by their name.
+    pub(crate) filled: BTreeMap<String, String>,
     pub(crate) unread: Vec<Unread>,
     pub(crate) guesses: Vec<String>,
     pub(crate) remarks: Vec<Remark>,
@@ -92,8 +97,21 @@ impl Selection {
 
         let mut searched = Vec::new();
         for path in named.iter().filter(|path| storage.is_dir(path)) {
-            let tree = Tree::walk(storage, path, &selection.excluded)?;
-            searched.push((path, deployments::find(storage, path, &tree), tree));
+            let is_named = |dir: &Path| named.iter().any(|own| normal(own).starts_with(normal(dir)));
+            let mut tree = Tree::walk(storage, path, &selection.excluded, &is_named)?;
+            let mut found = deployments::find(storage, path, &tree);
+            // The only configuration may be that in the copy of Kafka, with or without a script that starts it.
+            if !tree.skipped.is_empty() && found.iter().all(|deployment| deployment.class == Class::Script) {
+                tree = Tree::walk(storage, path, &selection.excluded, &|_| true)?;
+                found = deployments::find(storage, path, &tree);
+            }
+            selection.guesses.extend(tree.skipped.iter().map(|dir| {
+                format!(
+                    "The directory {} is skipped as a copy of Kafka itself; pass it too if it configures the cluster.",
+                    dir.display()
+                )
+            }));
+            searched.push((path, found, tree));
         }
         let mut searched = searched.iter();
         for path in named {
@@ -238,9 +256,25 @@ impl Selection {
             self.remarks
                 .push(Remark::detail(format!("Not configuration, or not about Kafka: {count} in {}", dir.display())));
         }
+        self.spread_at = self.spread_at.take().or_else(|| scripts::spread_at(tree, dir, chosen?, found.len() == 1));
+        self.fill_templates(tree, &paths);
         self.found.extend(paths.iter().cloned());
         self.paths.extend(paths);
         Ok(())
+    }
+
+    /// Fills the manifests among `paths` that Terraform renders.
+    fn fill_templates(&mut self, tree: &Tree, paths: &[PathBuf]) {
+        let code = Vec::from_iter(tree.of(Class::Terraform).filter_map(|it| Some((it.path.to_str()?, &*it.text))));
+        for entry in tree.of(Class::Servers).chain(tree.of(Class::Support)).filter(|it| paths.contains(&it.path)) {
+            let name = entry.path.display().to_string();
+            let Some(templates::Filled { text, place }) = templates::fill(&name, &entry.text, &code) else { continue };
+            self.guesses.push(format!(
+                "The placeholders of {name} have the values that {place} passes, without any -var; otherwise pass the \
+                 rendered file."
+            ));
+            self.filled.insert(name, text);
+        }
     }
 
     fn add_other(&mut self, storage: &dyn Storage, entry: &Entry) {

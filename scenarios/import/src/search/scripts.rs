@@ -1,7 +1,36 @@
-//! Assigns a script to the deployment next to whose directory it lies, as `k8s/scripts` does next to `k8s/kafka`.
+//! Assigns a script to the deployment next to whose directory it lies, as `k8s/scripts` does next to `k8s/kafka`, and
+//! finds the machines that run a deployment's scripts.
+
+use std::path::Path;
 
 use super::deployments::Deployment;
-use super::tree::{Class, Entry};
+use super::is_deployed;
+use super::tree::{Class, Entry, Tree};
+use crate::census::statements::is_comment;
+use crate::terraform::machines;
+
+/// Returns the line (`FILE:LINE`) at which Terraform spreads the machines that run a deployment. They run it if
+/// Terraform names one of its files, or if it `is_only` and is installed on machines.
+pub(super) fn spread_at(tree: &Tree, root: &Path, own: &Deployment, is_only: bool) -> Option<String> {
+    let is_installed = matches!(own.class, Class::Script | Class::Broker | Class::Inventory | Class::Other);
+    if !is_installed && own.class != Class::Compose {
+        return None;
+    }
+
+    let names = Vec::from_iter(own.paths.iter().filter_map(|path| path.file_name()?.to_str()));
+    let names_it = |entry: &&Entry| {
+        entry.text.lines().any(|line| !is_comment(line) && names.iter().any(|name| line.contains(name)))
+    };
+    let naming = Vec::from_iter(tree.of(Class::Terraform).filter(names_it).map(Entry::dir));
+    // The script and the machines may be in different modules.
+    let is_implied = is_only && is_installed || !naming.is_empty();
+    let applies = |entry: &&Entry| naming.contains(&entry.dir()) || is_implied && is_deployed(&entry.path, root);
+    let mut entries = Vec::from_iter(tree.of(Class::Terraform).filter(applies));
+    entries.sort_by_key(|entry| !naming.contains(&entry.dir()));
+
+    let files = Vec::from_iter(entries.iter().filter_map(|entry| Some((entry.path.to_str()?, entry.text.as_str()))));
+    machines::spreading_line(&files).map(|(file, line)| format!("{file}:{line}"))
+}
 
 /// Returns whether a script serves the deployment `other`, and so says nothing about `own`.
 ///

@@ -179,14 +179,22 @@ pub(super) struct Tree {
     pub(super) entries: Vec<Entry>,
     /// The number of the others.
     pub(super) unrelated: usize,
+    /// The copies of Kafka's source tree or distribution that were skipped.
+    pub(super) skipped: Vec<PathBuf>,
 }
 
 impl Tree {
-    /// Walks a directory. Symbolic links to directories are not followed.
+    /// Walks a directory. Symbolic links to directories are not followed. A copy of Kafka below `root` is skipped
+    /// unless `is_wanted` accepts its directory.
     ///
     /// # Errors
     /// The directory cannot be read, or exceeds a limit.
-    pub(super) fn walk(storage: &dyn Storage, root: &Path, excluded: &BTreeSet<PathBuf>) -> Result<Self, String> {
+    pub(super) fn walk(
+        storage: &dyn Storage,
+        root: &Path,
+        excluded: &BTreeSet<PathBuf>,
+        is_wanted: &dyn Fn(&Path) -> bool,
+    ) -> Result<Self, String> {
         let refuse = |limit: String| {
             format!("{}: this directory has more than {limit}; pass that of the deployment", root.display())
         };
@@ -220,7 +228,11 @@ impl Tree {
                 if !storage.is_dir(&path) {
                     files.push(path);
                 } else if !is_of_tool && !is_generated && !storage.is_link(&path) {
-                    pending.push((path, depth + 1));
+                    if is_copy_of_kafka(storage, &path) && !is_wanted(&path) {
+                        tree.skipped.push(path);
+                    } else {
+                        pending.push((path, depth + 1));
+                    }
                 }
             }
         }
@@ -243,6 +255,7 @@ impl Tree {
             tree.entries.push(entry);
         }
         tree.entries.sort_by(|one, other| one.path.cmp(&other.path));
+        tree.skipped.sort();
         Ok(tree)
     }
 
@@ -250,6 +263,13 @@ impl Tree {
     pub(super) fn of(&self, class: Class) -> impl Iterator<Item = &Entry> + Clone {
         self.entries.iter().filter(move |entry| entry.class == class)
     }
+}
+
+/// Returns whether a directory is Kafka's own source tree or distribution. Copies of its start scripts are not enough.
+fn is_copy_of_kafka(storage: &dyn Storage, dir: &Path) -> bool {
+    let has = |file: &str| storage.is_file(&dir.join(file));
+    (has("bin/kafka-run-class.sh") || has("bin/kafka-run-class"))
+        && (has("NOTICE") || ["libs", "core/src", "share/java"].iter().any(|part| storage.is_dir(&dir.join(part))))
 }
 
 /// Returns whether a file is in a directory below `root` that is hidden, or often generated.

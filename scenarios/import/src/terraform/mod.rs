@@ -3,14 +3,17 @@
 //! [`msk`] is the entry point, and builds clusters from the evaluated resources. [`modules`] loads local modules, and
 //! [`show`] restates the output of `terraform show -json` in HCL. [`dependencies`] follows what cannot be evaluated.
 //! [`owner`] matches topics to clusters, and [`topics`] reads those of `.tf` files. [`embedded`] finds Strimzi's
-//! clusters, which are not read.
+//! clusters, which are not read, and [`machines`] the virtual machines that are spread over zones. [`templates`]
+//! fills the manifests that `templatefile` renders.
 
 mod dependencies;
 pub(crate) mod embedded;
+pub(crate) mod machines;
 mod modules;
 pub(crate) mod msk;
 pub(crate) mod owner;
 pub(crate) mod show;
+pub(crate) mod templates;
 mod topics;
 
 use std::collections::BTreeMap;

@@ -5,6 +5,7 @@
 
 use faultline_audit_core::Goal;
 use faultline_audit_core::analysis::{Analysis, Problem, Weakness};
+use faultline_audit_core::classes::Loss;
 use faultline_audit_core::failure::Kind;
 use faultline_audit_core::subject::Subject;
 use faultline_audit_core::unread::extreme;
@@ -178,7 +179,15 @@ fn bound(
 
     if let Some(mut favoured) = with(&best) {
         let mut certain = std::mem::take(&mut favoured.analysis.findings);
+        let misses_site = |it: &Weakness| it.misses_goal && is_of_only_site(it, &favoured.analysis);
+        let had_site_miss = certain.iter().any(misses_site);
         certain.retain(|weakness| is_certain(weakness, &favoured.analysis, &unbounded));
+        // However many sites there are, one of them has a partition's only replica.
+        if had_site_miss && !certain.iter().any(misses_site) {
+            for weakness in certain.iter_mut().filter(|it| is_of_only_replica(it, &favoured.analysis)) {
+                weakness.misses_goal = true;
+            }
+        }
         favoured.analysis.findings = certain;
 
         if favoured.analysis.misses().next().is_some() {
@@ -217,8 +226,19 @@ const MAX_TESTED: usize = 20;
 
 /// Returns whether a weakness holds whatever the facts are that `unbounded` hides.
 fn is_certain(weakness: &Weakness, analysis: &Analysis, unbounded: &[Unread]) -> bool {
-    let is_of_only_site =
-        weakness.problem == Problem::Offline && analysis.layout.sites.len() == 1 && weakness.loses_data();
     let mut hidden = unbounded.iter().flat_map(|unread| &unread.facts);
-    hidden.all(|fact| if is_of_only_site { *fact != Fact::Sites } else { !weakness.problem.depends_on(*fact) })
+    if is_of_only_site(weakness, analysis) {
+        return hidden.all(|fact| *fact != Fact::Sites);
+    }
+    let ignores_sites = is_of_only_replica(weakness, analysis);
+    hidden.all(|fact| ignores_sites && *fact == Fact::Sites || !weakness.problem.depends_on(*fact))
+}
+
+fn is_of_only_site(weakness: &Weakness, analysis: &Analysis) -> bool {
+    weakness.problem == Problem::Offline && analysis.layout.sites.len() == 1 && weakness.loses_data()
+}
+
+/// Returns whether one broker takes partitions offline, in a cluster with one site, whose weaknesses name no site.
+fn is_of_only_replica(weakness: &Weakness, analysis: &Analysis) -> bool {
+    weakness.problem == Problem::Offline && analysis.layout.sites.len() == 1 && weakness.losses.contains(&Loss::Broker)
 }
