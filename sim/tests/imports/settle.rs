@@ -255,3 +255,18 @@ fn one_command_settles_the_settings_and_timers_of_a_maintenance_check() {
     assert_contains(&command, &["min.insync.replicas@", "=<DURATION>"]);
     assert_settles(dir.path(), &command, "SAFE");
 }
+
+#[test]
+fn a_value_for_the_default_factor_spares_a_topic_with_its_own() {
+    let dir = test_dir();
+    write_cluster(dir.path(), "default.replication.factor=${FACTOR}");
+    let topic =
+        "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: orders}\nspec: {replicas: 3}\n";
+    write(dir.path(), "conf/orders.yaml", topic);
+    write(dir.path(), "conf/stock.yaml", topic.replace("orders", "stock").replace("replicas: 3", "partitions: 1"));
+    let fills = (1..=3).map(|id| format!("--set replication.factor@conf/k{id}.properties=1"));
+    let command = audit(&format!("--cluster conf {}", Vec::from_iter(fills).join(" ")));
+    let report = text(&sim_line(dir.path(), &command));
+    assert_contains(&report, &["GOAL MISSED", "of stock"]);
+    assert!(!report.contains("of orders"), "{report}");
+}

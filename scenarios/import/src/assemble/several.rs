@@ -621,7 +621,7 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     remarks.extend(topics.finish());
     remarks.extend(share_topics(&mut scenario));
     let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
-    let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
+    let copied = if scenario.mirrors.is_empty() { "; no mirror between them was imported" } else { "" };
     let summary = format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", "));
     remarks.insert(0, Remark::notice(summary));
     remarks.extend(findings.remarks());

@@ -106,6 +106,7 @@ pub fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) ->
         let cluster = scenario.seen_from(id);
         let mut given = Vec::new();
         let mut improvable = BTreeSet::new();
+        let mut of_any_topic = BTreeSet::new();
         for (target, value) in &fills {
             let Some((key, place)) = target.split_once('@') else { continue };
             for unread in census.unread.iter_mut().filter(|unread| is_at(unread, place)) {
@@ -120,11 +121,16 @@ pub fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) ->
                 if unread.best.remove(&key).is_some() {
                     improvable.insert(key.clone());
                 }
-                match TopicFill::of(&cluster, unread, &key, value) {
-                    Some(fill) => of_topics.push(fill),
-                    None => given.push(Properties::from_iter([(key, value.clone())])),
-                }
                 unused.remove(target);
+                if let Some(fill) = TopicFill::of(&cluster, unread, &key, value) {
+                    of_topics.push(fill);
+                    continue;
+                }
+
+                if key != REPLICATION_FACTOR || !unread.problem.contains("`default.replication.factor`") {
+                    of_any_topic.insert(key.clone());
+                }
+                given.push(Properties::from_iter([(key, value.clone())]));
             }
         }
 
@@ -134,7 +140,13 @@ pub fn fill(scenario: &mut Scenario, censuses: &mut [Census], fills: &[Pair]) ->
                 unread.best.retain(|own, best| *own != key || rank(own, best) <= rank(own, &value));
             }
             let prefix = if scenario.others.is_empty() { String::new() } else { format!("{}.", cluster.cluster_name) };
-            for (key, value) in changes(&cluster, census, &key, &value, improvable.contains(&key)) {
+            let mut reached = census.clone();
+            if !of_any_topic.contains(&key) {
+                // The brokers' default does not reach a topic that has a factor of its own.
+                let default = values(&cluster, &key).into_iter().next();
+                reached.topics.retain(|topic| topic.placement.is_empty() && of_topic(topic, &key) == default);
+            }
+            for (key, value) in changes(&cluster, &reached, &key, &value, improvable.contains(&key)) {
                 settings.push((format!("{prefix}{key}"), value));
             }
         }
