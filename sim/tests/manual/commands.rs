@@ -18,6 +18,7 @@ const FOREIGN_FLAGS: &[&str] = &[
     "--cfg",
     "--control",
     "--debug",
+    "--entity-name",
     "--generate",
     "--initial-controllers",
     "--java-observer",

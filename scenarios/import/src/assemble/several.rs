@@ -528,6 +528,10 @@ fn assemble(
     }
 
     errors.extend(so_far.map(|findings| findings.errors).unwrap_or_default());
+    // A cluster that lacks every file only follows from the error of another.
+    if errors.iter().any(|error| !error.file.is_empty()) {
+        errors.retain(|error| !error.file.is_empty());
+    }
     if !errors.is_empty() {
         return Err(errors);
     }
