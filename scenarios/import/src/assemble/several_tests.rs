@@ -85,7 +85,7 @@ fn brokers_with_ensembles_of_their_own_are_clusters_of_their_own() {
     let (scenario, remarks) = read(&[("c.yaml", &both)], &[]).unwrap();
     assert_eq!(shape(&scenario), "east in east: 1@kafka-east; west in west: 2@kafka-west | ");
     assert_eq!(scenario.cluster.zookeeper.config.tick_time, 1500);
-    assert_remark(&remarks, "2 clusters: east, west; nothing is mirrored");
+    assert_remark(&remarks, "2 clusters: east, west; no mirror between them");
     let worker = |side: &str| {
         format!(
             "  connect-{side}: {{image: 'confluentinc/cp-enterprise-replicator:7.3.2', environment: {{CONNECT_BOOTSTRAP_SERVERS: 'kafka-{side}:9092'}}}}\n"
