@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use faultline_shell::{glob, split_name};
 
+use super::shell::is_placeholder;
 use super::{Origin, Text};
 use crate::census::statements::Setting;
 use crate::remarks::findings::{Hidden, NoteKind, RACKS};
@@ -168,6 +169,11 @@ impl Text {
     /// Returns the keys whose values are in doubt.
     pub(super) fn open_keys(&self) -> Keys {
         self.open_doubts().into_iter().flat_map(|doubt| doubt.keys).collect()
+    }
+
+    /// Returns whether a line is a single placeholder, which may stand for any number of lines.
+    pub(super) fn has_unknown_lines(&self) -> bool {
+        self.lines.iter().any(|line| is_placeholder(line.text.trim()))
     }
 
     /// Doubts the keys in which the text differs from `other`, which the real host may have instead.

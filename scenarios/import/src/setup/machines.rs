@@ -425,6 +425,7 @@ impl<'a> Machines<'a> {
             let at = *nodes.entry((file.host.clone(), node(&file.text))).or_insert(running.len());
             running.splice(at..running.len().min(at + 1), [file]);
         }
+        self.doubt_unknown_starts(kind, &mut running);
         running
     }
 }

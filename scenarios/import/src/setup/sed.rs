@@ -130,6 +130,10 @@ impl<'a> Sed<'a> {
             run(&commands, text, origin)?
         };
 
+        if text.has_unknown_lines() && commands.iter().any(Command::depends_on_position) {
+            new.doubt(Doubt::new(doubts::any(), origin, "the line number in this `sed` command"));
+        }
+
         let mut has_missed = false;
         for (command, _) in commands.iter().zip(found).filter(|(_, found)| !found) {
             has_missed |= command.written().contains('=');
@@ -251,6 +255,13 @@ impl Command {
     /// Returns whether the command is addressed by a line number other than the first.
     fn is_counted(&self) -> bool {
         [&self.from, &self.to].iter().any(|address| matches!(address, Some(Address::Number(2..))))
+    }
+
+    /// Returns whether the command changes or deletes lines that it selects by their position.
+    fn depends_on_position(&self) -> bool {
+        let is_position = |address: &&Option<Address>| matches!(address, Some(Address::Number(_) | Address::Last));
+        matches!(self.action, Action::Replace { .. } | Action::Change(_))
+            && [&self.from, &self.to].iter().any(is_position)
     }
 
     /// Returns whether the command applies to a line, and updates whether its range continues after that line.

@@ -169,6 +169,40 @@ fn a_later_line_settles_only_its_own_key() {
 }
 
 #[test]
+fn the_original_of_a_file_that_became_unknown_is_not_read_in_its_place() {
+    for edit in [
+        "head -n 3 $F > /tmp/head; mv /tmp/head $F",
+        "echo advertised.listeners=$(uname -n) >> $F",
+        "echo $K=@N@ >> $F; perl -pi -e s/.N./1/ $F",
+    ] {
+        check("all", &format!(r#"cp $F /config/base.properties; {edit}; T=$(cat $F); echo "${{T/=2/=1}}" > $F"#));
+    }
+    check("all", "head -n 3 $F > /tmp/final.properties; F=/tmp/final.properties");
+}
+
+#[test]
+fn an_unknown_file_of_zookeeper_leaves_the_brokers_settings_read() {
+    check("2", r#"echo "$TEXT" > /etc/zoo.cfg; zkServer.sh start /etc/zoo.cfg"#);
+}
+
+#[test]
+fn a_read_in_a_pipeline_leaves_the_variable_as_it_was() {
+    check("3", "echo 1 | read -r N⏎tee -a $F <<-E⏎\t$K=${N}⏎\tE");
+}
+
+#[test]
+fn a_placeholder_may_stand_for_several_lines() {
+    check(
+        "all",
+        r#"
+        echo "$TEXT" >> $F; sed -i '$d' $F
+        echo "$TEXT" > $F; echo log.dirs=/data >> $F; echo $K=3 >> $F; sed -i 1d $F
+        echo "$TEXT" >> $F; grep = $F > /tmp/kept; mv /tmp/kept $F
+        "#,
+    );
+}
+
+#[test]
 fn an_unknown_edit_of_zookeeper_leaves_its_servers_unread() {
     let head = "printf '%s\\n' dataDir=/data server.1=a:2888:3888 > zoo.cfg\n";
     let unread = |edit: &str| outcome(&format!("{head}{edit}"), Kind::Ensemble).0;

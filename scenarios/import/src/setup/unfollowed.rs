@@ -87,6 +87,26 @@ impl Machines<'_> {
         }
     }
 
+    /// Doubts the `running` files of a kind if such a server starts with a file whose contents cannot be worked out.
+    /// They may only be what that file was made from, or belong to other servers.
+    pub(super) fn doubt_unknown_starts(&self, kind: Kind, running: &mut [Stored]) {
+        for started in self.started.iter().filter(|file| file.kind().is_none()) {
+            let name = name(&started.path);
+            let is_of_zookeeper = name.contains("zoo") || name.contains("zk");
+            if is_of_zookeeper != (kind == Kind::Ensemble) {
+                continue;
+            }
+
+            let Text { lines, doubts, .. } = &started.text;
+            let cause = lines.first().map(|line| &line.origin).or(doubts.first().map(|doubt| &doubt.origin));
+            for file in running.iter_mut() {
+                let origin = cause.or(file.text.lines.first().map(|line| &line.origin)).cloned().unwrap_or_default();
+                let what = format_args!("the content of `{name}`, with which a server starts,");
+                file.text.doubt(Doubt::new(doubts::any(), &origin, what));
+            }
+        }
+    }
+
     /// Doubts the changes from `old` to `new` if the current Ansible task may not run.
     pub(super) fn doubt_guess(&self, old: &Text, new: &mut Text) {
         if let Some(guess) = &self.guess {

@@ -285,7 +285,12 @@ impl Shell<'_, '_> {
         let lines: Vec<_> = selected.map(|(line, _)| line.clone()).collect();
         let is_found = !lines.is_empty();
         if !is_quiet {
-            out.concatenate(Text { lacks_newline: false, ..text.with_lines(lines) });
+            let mut printed = Text { lacks_newline: false, ..text.with_lines(lines) };
+            // The lines behind a placeholder may match, although the placeholder does not.
+            if text.has_unknown_lines() && !printed.has_unknown_lines() {
+                printed.doubt(Doubt::new(doubts::any(), &self.origin, "this search in lines that are not known"));
+            }
+            out.concatenate(printed);
         }
 
         // The real file may have other lines than the known ones.
@@ -398,7 +403,9 @@ impl Shell<'_, '_> {
     /// Records the server that `kafka-server-start.sh FILE --override NAME=VALUE ...` starts.
     fn start(&mut self, path: &str, arguments: &[String]) {
         let mut text = self.read(path);
-        if text.has_gap && text.lines.is_empty() {
+        // A file that a set-up script has filled with unknown output is not missing.
+        let is_written = self.launch.is_none() && self.machines.has(&self.host, &paths::within(&self.dir, path));
+        if text.has_gap && text.lines.is_empty() && !is_written {
             let text =
                 format!("`{}` was not found, so the server that starts with it is not imported", paths::name(path));
             return self.machines.remark(&self.origin, text);

@@ -18,7 +18,7 @@ use std::rc::Rc;
 
 use self::branches::{CONDITION, Decisions, Outcome};
 pub(crate) use self::opaque::is_users_program;
-pub(crate) use self::words::open;
+pub(crate) use self::words::{is_placeholder, open};
 use super::doubts::Doubt;
 use super::start::{Handover, Launch};
 use super::{Machines, Origin, Text, paths};

@@ -15,6 +15,6 @@ pub(super) fn is_argument(value: &str) -> bool {
 }
 
 /// Returns whether a value is a single placeholder, about which nothing is known.
-pub(super) fn is_placeholder(value: &str) -> bool {
+pub(crate) fn is_placeholder(value: &str) -> bool {
     value.strip_prefix("${").and_then(|rest| rest.strip_suffix('}')).is_some_and(|name| name.chars().all(is_name_char))
 }
