@@ -1,17 +1,21 @@
 //! The process that stands for a guest. The guest's code runs in `faultline-guest`, behind [`Backend`].
 
+use std::any::Any;
 use std::fmt::Debug;
 use std::hash::{Hash, Hasher};
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use faultline_types::guest::{Detail, Phase, REPRODUCIBLE, Report};
-use faultline_types::id::ProcessId;
+use faultline_types::id::{Port, ProcessId};
 use faultline_types::observation::Observation;
-use faultline_types::process::Loss;
+use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT};
+use faultline_types::process::{Loss, Process};
 use faultline_types::random::Random;
+use faultline_types::socket::SocketBuffers;
 
 use crate::messages::{Ctx, In};
+use crate::node::Node;
 
 /// Runs all guests of one run. They may share state, so they are copied together.
 pub trait Backend: Debug + Send + Sync + RefUnwindSafe {
@@ -24,6 +28,9 @@ pub trait Backend: Debug + Send + Sync + RefUnwindSafe {
     /// Returns an independent copy that continues from the current state.
     fn fork(&self) -> Arc<dyn Backend>;
 }
+
+/// A backend that its owner can get back from a guest, with [`backend_of`].
+pub trait TypedBackend: Backend + Any {}
 
 /// The timers of a guest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -40,13 +47,37 @@ pub enum GuestTimer {
 pub struct Guest {
     id: ProcessId,
     backend: Option<Arc<dyn Backend>>,
+    typed: Option<Arc<dyn TypedBackend>>,
     phase: Phase,
+    /// The buffers of the connections in [`BUFFERED`].
+    buffers: [SocketBuffers; 3],
+}
+
+/// The connections for which Kafka sets buffer sizes: accepted ones, and those to brokers and to controllers.
+const BUFFERED: [Option<Port>; 3] = [None, Some(KAFKA_PORT), Some(CONTROLLER_PORT)];
+
+/// Returns a guest that runs the real program of `model`, and has its socket buffers.
+pub fn in_place_of(id: ProcessId, model: &Node) -> Guest {
+    Guest { buffers: BUFFERED.map(|to| model.socket_buffers(to)), ..Guest::new(id) }
+}
+
+/// Like [`Guest::attach`], for a backend that [`backend_of`] returns.
+pub fn attach_typed(guest: &mut Guest, backend: Arc<dyn TypedBackend>) {
+    guest.attach(Arc::<dyn TypedBackend>::clone(&backend));
+    guest.typed = Some(backend);
+}
+
+/// Returns the backend of a process, if it is a guest whose backend has this type.
+pub fn backend_of<T: TypedBackend>(node: &Node) -> Option<&T> {
+    let Node::Guest(guest) = node else { return None };
+    let backend: &dyn Any = guest.typed.as_deref()?;
+    backend.downcast_ref()
 }
 
 impl Guest {
     /// Creates the process `id`, without a backend.
     pub fn new(id: ProcessId) -> Self {
-        Self { id, backend: None, phase: Phase::WarmUp }
+        Self { id, backend: None, typed: None, phase: Phase::WarmUp, buffers: Default::default() }
     }
 
     /// Sets the backend that runs the guest's code.
@@ -68,6 +99,10 @@ impl Guest {
         backend.on_input(input, self.phase, ctx);
     }
 
+    pub(crate) fn socket_buffers(&self, to: Option<Port>) -> SocketBuffers {
+        BUFFERED.iter().position(|port| *port == to).map(|index| self.buffers[index]).unwrap_or_default()
+    }
+
     pub(crate) fn crash(&self, loss: Loss, random: &mut Random) -> bool {
         self.backend.as_ref().is_some_and(|backend| backend.crash(self.id, loss, random))
     }
@@ -75,7 +110,7 @@ impl Guest {
 
 impl Clone for Guest {
     fn clone(&self) -> Self {
-        Self { backend: None, ..*self }
+        Self { backend: None, typed: None, ..*self }
     }
 }
 

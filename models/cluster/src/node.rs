@@ -139,10 +139,9 @@ impl Process for Node {
             Self::Producer(producer) => producer.socket_buffers(),
             Self::Consumer(consumer) => consumer.socket_buffers(),
             Self::MirrorMaker(worker) => worker.socket_buffers(),
-            // ZooKeeper sets none, admin requests are small, and the settings of users' programs are unknown.
-            Self::ZooKeeper(_) | Self::Session(_) | Self::Admin(_) | Self::Relay(_) | Self::Guest(_) => {
-                SocketBuffers::default()
-            }
+            Self::Guest(guest) => guest.socket_buffers(to),
+            // ZooKeeper sets none, admin requests are small, and the settings of real clients are unknown.
+            Self::ZooKeeper(_) | Self::Session(_) | Self::Admin(_) | Self::Relay(_) => SocketBuffers::default(),
         }
     }
 

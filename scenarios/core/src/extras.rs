@@ -23,7 +23,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_types::id::BrokerId;
-use faultline_types::kafka::hosted::KafkaCode;
+use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
 use faultline_types::kafka::log_size::OtherLogs;
 use faultline_types::kafka::start::{InternalTopics, StartState};
 use faultline_types::opaque;
@@ -104,6 +104,11 @@ pub fn set_internal_topics(kafka: &mut Kafka, topics: InternalTopics) {
 /// Returns the parts of a cluster that run Kafka's own code, if any do.
 pub fn kafka_code(kafka: &Kafka) -> Option<&KafkaCode> {
     kafka.brokers.iter().find_map(|broker| opaque::code(&broker.config.code))
+}
+
+/// Returns the details of a cluster that runs whole Kafka, if it does.
+pub fn whole_kafka(kafka: &Kafka) -> Option<&WholeKafka> {
+    kafka_code(kafka)?.whole.as_ref()
 }
 
 /// Chooses Kafka's own code for parts of a cluster, or with `None` the models.

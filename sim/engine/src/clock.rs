@@ -13,6 +13,19 @@ pub struct ClockProfile {
     pub uptime: Span,
 }
 
+/// A host's clocks as a function of true time. It holds until the next clock fault begins or ends.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ClockFormula {
+    /// The true time from which the formula holds.
+    pub since: Instant,
+    /// The monotonic clock at that time.
+    pub monotonic: Instant,
+    /// The drift since then, in parts per billion.
+    pub drift_ppb: i32,
+    /// The wall clock minus the monotonic clock, in nanoseconds.
+    pub wall_offset_ns: i64,
+}
+
 /// The clock of a host.
 #[derive(Clone, Debug)]
 pub(crate) struct Clock {
@@ -62,6 +75,12 @@ impl Clock {
         assert!(drift_ppb > -BILLION as i32, "a stopped clock would never fire a timer");
         self.anchor = (at, self.monotonic(at));
         std::mem::replace(&mut self.drift_ppb, drift_ppb)
+    }
+
+    /// Returns the numbers from which [`Self::monotonic`] and [`Self::wall`] follow.
+    pub(crate) fn formula(&self) -> ClockFormula {
+        let wall_offset_ns = self.offset_ns.saturating_add_unsigned(WALL_ORIGIN_NS);
+        ClockFormula { since: self.anchor.0, monotonic: self.anchor.1, drift_ppb: self.drift_ppb, wall_offset_ns }
     }
 
     /// Sets the wall clock forward or back.

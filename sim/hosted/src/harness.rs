@@ -4,17 +4,17 @@ use std::env;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::sync::mpsc;
+use std::process::Command;
 use std::time::Duration;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, bail};
+use faultline_jvm::scratch::Scratch;
+use faultline_jvm::tools::{cache, run, timeout};
 
 use crate::jars::{Jars, RELEASE, sha256};
-use crate::scratch::Scratch;
 
 /// The path and text of each Java source.
-const SOURCES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/sources.rs"));
+const SOURCES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/java.rs"));
 
 /// The oldest Java version that Kafka's server runs on.
 const OLDEST_JAVA: u32 = 17;
@@ -40,24 +40,6 @@ pub(crate) fn prepare(jars: &Jars) -> Result<Harness> {
         compile(jars, &classes, timeout)?;
     }
     Ok(Harness { java, class_path: env::join_paths([&classes].into_iter().chain(&jars.class_path))?, timeout })
-}
-
-fn timeout() -> Result<Duration> {
-    let Some(text) = env::var_os("FAULTLINE_JVM_TIMEOUT") else { return Ok(Duration::from_secs(60)) };
-    match text.to_string_lossy().parse::<u32>() {
-        Ok(seconds @ 1..) => Ok(Duration::from_secs(seconds.into())),
-        _ => bail!("FAULTLINE_JVM_TIMEOUT is {text:?}; expected a number of seconds, such as 60"),
-    }
-}
-
-fn cache() -> Result<PathBuf> {
-    let base = match env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()) {
-        Some(path) => std::path::absolute(path)?,
-        None => env::home_dir().context("set HOME or XDG_CACHE_HOME, for the compiled harness")?.join(".cache"),
-    };
-    let cache = base.join("faultline");
-    fs::create_dir_all(&cache).with_context(|| format!("cannot create {}; set XDG_CACHE_HOME", cache.display()))?;
-    Ok(cache)
 }
 
 /// Returns a program of the JDK in `JAVA_HOME`, or else on the `PATH`, if it is recent enough.
@@ -105,25 +87,6 @@ fn compile(jars: &Jars, classes: &Path, timeout: Duration) -> Result<()> {
         Err(_) if classes.is_dir() => Ok(()),
         moved => moved.with_context(|| format!("cannot write {}", classes.display())),
     }
-}
-
-/// Runs a program to its end, and returns all that it printed.
-fn run(command: &mut Command, scratch: &mut Scratch, timeout: Duration) -> Result<String> {
-    let name = command.get_program().to_string_lossy().into_owned();
-    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let child = scratch.spawn(command).with_context(|| format!("cannot run `{name}`"))?;
-
-    let (sender, receiver) = mpsc::channel();
-    std::thread::Builder::new().spawn(move || sender.send(child.wait_with_output()))?;
-    let Ok(output) = receiver.recv_timeout(timeout) else {
-        bail!("`{name}` did not finish in {} s", timeout.as_secs())
-    };
-    let output = output?;
-    scratch.forget_process()?;
-
-    let printed = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    ensure!(output.status.success(), "`{name}` failed ({})\n{}", output.status, printed.trim_end());
-    Ok(printed)
 }
 
 #[test]

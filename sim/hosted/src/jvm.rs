@@ -9,9 +9,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, bail};
+use faultline_jvm::scratch::{Scratch, parent_of_logs};
 
 use crate::harness::Harness;
-use crate::scratch::{Scratch, parent_of_logs};
 
 /// The file in the scratch directory that gets the JVM's standard error.
 const ERRORS: &str = "stderr";

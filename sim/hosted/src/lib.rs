@@ -9,7 +9,7 @@ mod jars;
 mod jvm;
 mod machine;
 mod replicas;
-mod scratch;
+pub mod whole;
 pub mod wire;
 
 use std::sync::Arc;

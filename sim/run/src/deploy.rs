@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultline_cluster::guest::Guest;
+use faultline_cluster::guest::{self, Guest};
 use faultline_cluster::kafka::broker::{Broker, BrokerSpec};
 use faultline_cluster::kafka::client::{
     AdminClient, AdminSpec, ClientId, ClientSpec, Consumer, ConsumerSpec, Partitioner, Producer, ProducerSpec, Relay,
@@ -89,7 +89,10 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         .map(|process| relay(&views[usize::from(process.cluster.0)].deployment, process.id, process.host, false));
     let processes = modelled.into_iter().map(|process| ProcessSpec {
         stream: Some(named(&process.name)),
-        process: node(process),
+        process: match crate::whole::is_whole(scenario) {
+            true => Node::Guest(guest::in_place_of(process.id, &node(process))),
+            false => node(process),
+        },
         host: process.host,
         restart,
         start_at: start_at(&views[usize::from(process.cluster.0)].scenario, process, parts.contains(&process.id), seed),

@@ -13,6 +13,9 @@ use faultline_scenario::guest::{Code, Guest};
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::guest::Phase;
 use faultline_types::id::ProcessId;
+use faultline_types::time::Instant;
+
+use crate::whole::{self, Driver, Observers};
 
 /// The programs that guests can run.
 pub trait Launcher: Debug + Send + Sync {
@@ -85,10 +88,21 @@ pub(crate) struct WithGuests {
     sim: Simulation<Node>,
     guests: Vec<ProcessId>,
     backend: Option<Arc<dyn Backend>>,
+    /// The driver of whole Kafka, whose processes are all guests.
+    whole: Option<Driver>,
 }
 
 impl WithGuests {
-    pub(crate) fn new(sim: Simulation<Node>, scenario: &Arc<Scenario>, deployment: &Deployment, seeds: Seeds) -> Self {
+    pub(crate) fn new(
+        mut sim: Simulation<Node>,
+        scenario: &Arc<Scenario>,
+        deployment: &Arc<Deployment>,
+        seeds: Seeds,
+    ) -> Self {
+        if whole::is_whole(scenario) {
+            let driver = Driver::new(&mut sim, whole::launch(scenario, deployment));
+            return Self { sim, guests: Vec::new(), backend: None, whole: Some(driver) };
+        }
         let guests: Vec<ProcessId> = deployment.guests().map(|(id, _)| id).collect();
         let launcher = launcher(scenario).filter(|_| !guests.is_empty() && check(scenario).is_ok());
         Self::attached(sim, guests, launcher.map(|launcher| launcher.launch(scenario, seeds)))
@@ -100,11 +114,38 @@ impl WithGuests {
                 guest.attach(Arc::clone(backend));
             }
         }
-        Self { sim, guests, backend }
+        Self { sim, guests, backend, whole: None }
+    }
+
+    /// Like [`Simulation::run_until`], together with the threads of whole Kafka.
+    pub(crate) fn run_until(&mut self, until: Instant, observers: &mut impl Observers) {
+        match &self.whole {
+            Some(driver) => driver.run_until(&mut self.sim, until, observers),
+            None => self.sim.run_until(until, observers),
+        }
+    }
+
+    /// Like [`Simulation::step`], together with the threads of whole Kafka.
+    pub(crate) fn step(&mut self, limit: Instant, observers: &mut impl Observers) -> bool {
+        match &self.whole {
+            Some(driver) => driver.step(&mut self.sim, limit, observers),
+            None => self.sim.step(limit, observers),
+        }
+    }
+
+    /// Shows the results of the run's own actions to the observers, and to whole Kafka.
+    pub(crate) fn finish_actions(&mut self, observers: &mut impl Observers) {
+        match &mut self.whole {
+            Some(driver) => driver.finish_actions(&mut self.sim, observers),
+            None => self.sim.show(observers),
+        }
     }
 
     /// Announces a phase to the guests. One that is paused or down learns it with its next input.
     pub(crate) fn enter_phase(&mut self, phase: Phase) {
+        if let Some(driver) = &self.whole {
+            driver.enter_phase(phase);
+        }
         for id in &self.guests {
             if let Node::Guest(guest) = self.sim.process_mut(*id) {
                 guest.set_phase(phase);
@@ -121,7 +162,10 @@ impl WithGuests {
 
 impl Clone for WithGuests {
     fn clone(&self) -> Self {
-        Self::attached(self.sim.clone(), self.guests.clone(), self.backend.as_ref().map(|backend| backend.fork()))
+        let backend = self.backend.as_ref().map(|backend| backend.fork());
+        let mut copy = Self::attached(self.sim.clone(), self.guests.clone(), backend);
+        copy.whole = self.whole.as_ref().map(|driver| driver.fork(&mut copy.sim));
+        copy
     }
 }
 

@@ -38,7 +38,7 @@ pub fn is_installed() -> bool {
 /// # Panics
 /// If it wants any, and no launcher is installed. A model must never answer in place of Kafka.
 pub(crate) fn host(mut node: Node, scenario: &Scenario) -> Node {
-    let Some(code) = kafka_code(&scenario.cluster.kafka) else { return node };
+    let Some(code) = kafka_code(&scenario.cluster.kafka).filter(|code| code.whole.is_none()) else { return node };
     let launcher = INSTALLED.get().expect("this scenario runs Kafka's own code, and needs --kafka-jars");
     match &mut node {
         Node::Controller(controller) if code.controllers => {

@@ -18,3 +18,4 @@ pub mod run;
 mod sizes;
 mod supervisor;
 pub mod transfer;
+pub mod whole;

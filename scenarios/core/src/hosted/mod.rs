@@ -30,7 +30,7 @@ pub fn host(scenario: &mut Scenario, jars: BTreeMap<String, String>) -> Vec<Stri
     let chosen = code_of(scenario);
     let was_hosted = chosen.is_some_and(|code| !code.jars.is_empty());
     let (controllers, replication) = chosen.map_or((true, true), |code| (code.controllers, code.replication));
-    let code = KafkaCode { controllers, replication, jars };
+    let code = KafkaCode { controllers, replication, jars, whole: None };
     *scenario = scenario.in_each_cluster(|one| set_kafka_code(&mut one.cluster.kafka, Some(code.clone())));
 
     let mut notes = Vec::new();
@@ -85,7 +85,7 @@ pub fn check(scenario: &Scenario, schedule: &Schedule) -> Result<(), String> {
     for problem in &problems {
         message += &format!("\n  - {problem}");
     }
-    let controllers_alone = KafkaCode { controllers: true, replication: false, jars: BTreeMap::new() };
+    let controllers_alone = KafkaCode { controllers: true, replication: false, jars: BTreeMap::new(), whole: None };
     if support::problems(scenario, schedule, &controllers_alone).is_empty() {
         message += &format!("\nWith `--set {KEY}=controllers` it runs as it is, with modelled replication.");
     }

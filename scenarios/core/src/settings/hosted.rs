@@ -20,7 +20,7 @@ pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(),
 
     let kafka = &mut scenario.cluster.kafka;
     let jars = kafka_code(kafka).map(|code| code.jars.clone()).unwrap_or_default();
-    set_kafka_code(kafka, Some(KafkaCode { controllers, replication, jars }));
+    set_kafka_code(kafka, Some(KafkaCode { controllers, replication, jars, whole: None }));
     Ok(())
 }
 

@@ -212,7 +212,7 @@ fn read_kafka_code(fields: &mut Fields<'_>) -> Option<KafkaCode> {
     let entries = listed.iter().flat_map(|item| item.entries("jars and their hashes"));
     let jars = entries.filter_map(|(key, hash)| Some((key.name.clone(), hash.text("a SHA-256")?.to_owned()))).collect();
     let (controllers, replication) = fields.optional(hosted::KEY)?.choice(&hosted::PARTS)?;
-    Some(KafkaCode { controllers, replication, jars })
+    Some(KafkaCode { controllers, replication, jars, whole: None })
 }
 
 /// Reads `migration:`, the quorum that a ZooKeeper-mode cluster migrates to.

@@ -9,6 +9,7 @@ mod busy;
 mod control;
 mod effect;
 pub(crate) mod event;
+pub mod external;
 pub mod flows;
 mod handshake;
 pub mod hook;

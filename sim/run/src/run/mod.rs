@@ -44,6 +44,7 @@ use crate::meter::Meter;
 use crate::monitor::Monitors;
 use crate::sizes::Sizes;
 use crate::supervisor::Supervisors;
+use crate::whole::Observers;
 
 /// Interval between checkpoints, and between checks of the liveness invariants.
 const CHECKPOINT_INTERVAL: Span = Span::from_secs(1);
@@ -173,6 +174,12 @@ struct CheckingObserver<'a> {
 impl Observer for CheckingObserver<'_> {
     fn observe(&mut self, seen: &Observed) {
         self.clusters.observe(seen);
+        self.watcher.observe(seen);
+    }
+}
+
+impl Observers for CheckingObserver<'_> {
+    fn observe_for_reports(&mut self, seen: &Observed) {
         self.watcher.observe(seen);
     }
 }
@@ -493,7 +500,7 @@ impl Run {
 
     fn show(&mut self, watcher: &mut dyn Observer) {
         let Self { sim, clusters, .. } = self;
-        sim.show(&mut CheckingObserver { clusters, watcher });
+        sim.finish_actions(&mut CheckingObserver { clusters, watcher });
     }
 
     fn inject(&mut self) {

@@ -8,14 +8,18 @@ use anyhow::{Context, Result};
 
 /// The directory. A janitor process cleans up when our end of its input closes.
 #[derive(Debug)]
-pub(crate) struct Scratch {
-    pub(crate) path: PathBuf,
+pub struct Scratch {
+    /// Its absolute path.
+    pub path: PathBuf,
     janitor: Child,
 }
 
 impl Scratch {
     /// Creates an empty directory in `parent`.
-    pub(crate) fn new(parent: &Path) -> Result<Self> {
+    ///
+    /// # Errors
+    /// The directory cannot be created, or there is no shell.
+    pub fn new(parent: &Path) -> Result<Self> {
         let directory = tempfile::Builder::new().prefix("faultline-kafka-").tempdir_in(parent);
         let directory = directory.with_context(|| format!("cannot create a directory in {}", parent.display()))?;
 
@@ -27,14 +31,20 @@ impl Scratch {
     }
 
     /// Starts the directory's process.
-    pub(crate) fn spawn(&mut self, command: &mut Command) -> io::Result<Child> {
+    ///
+    /// # Errors
+    /// It cannot start, or the janitor is gone.
+    pub fn spawn(&mut self, command: &mut Command) -> io::Result<Child> {
         let child = spawn_detached(command.current_dir(&self.path))?;
         self.name_victim(&child.id().to_string())?;
         Ok(child)
     }
 
     /// Records that the process has been waited for, so that its id may soon be another's.
-    pub(crate) fn forget_process(&mut self) -> io::Result<()> {
+    ///
+    /// # Errors
+    /// The janitor is gone.
+    pub fn forget_process(&mut self) -> io::Result<()> {
         self.name_victim("")
     }
 
@@ -58,7 +68,7 @@ fn spawn_detached(command: &mut Command) -> io::Result<Child> {
 }
 
 /// Returns the parent directory for Kafka's logs. They are real files, whose fsyncs cost nothing in memory.
-pub(crate) fn parent_of_logs() -> PathBuf {
+pub fn parent_of_logs() -> PathBuf {
     // A container's /dev/shm has only 64 MB by default.
     #[cfg(unix)]
     if std::env::var_os("TMPDIR").is_none()

@@ -1,0 +1,165 @@
+//! Passes each unit's events to the part that knows its program.
+
+use std::sync::Arc;
+
+use anyhow::{Context as _, Result};
+use faultline_bridge::observe::history::Saw;
+use faultline_jvm::{Deployer, Event, Output, Program, Unit, UnitId};
+use faultline_run::whole::Status;
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_types::guest::Phase;
+use faultline_types::id::ProcessId;
+use faultline_types::time::Instant;
+
+use super::admin::Admins;
+use super::clients::Clients;
+use super::history::History;
+use super::layout::Layout;
+use super::mirrors::Mirrors;
+use super::servers::Servers;
+
+/// The programs of one kind, in all clusters. The process of a combined node is its broker, except in `status`.
+pub(super) trait Part {
+    /// Returns the program that a process starts now.
+    fn program(&self, process: &Process, layout: &Layout) -> Program;
+
+    /// Handles an event of a process. Its starts, ends and pauses are already in the history.
+    fn handle(&mut self, process: &Process, event: Event, context: &mut Context<'_>) -> Result<()>;
+
+    /// Handles the start of a phase of the run.
+    fn enter_phase(&mut self, phase: Phase, context: &mut Context<'_>);
+
+    /// Returns the status of a process.
+    fn status(&self, process: &Process) -> Status;
+}
+
+/// A part's access to the run.
+pub(super) struct Context<'a> {
+    pub(super) layout: &'a Layout,
+    /// The true time.
+    pub(super) now: Instant,
+    pub(super) phase: Phase,
+    pub(super) out: &'a mut Output,
+    history: &'a mut History,
+}
+
+impl Context<'_> {
+    /// Adds an entry to the history, and so reports the observations that follow from it.
+    pub(super) fn record(&mut self, process: &Process, saw: Saw) {
+        self.history.record(process, saw, self.now, self.out);
+    }
+
+    /// Sends a line to the `Console.take` of a process, unless that is down.
+    pub(super) fn send(&mut self, process: ProcessId, line: String) {
+        self.out.send(self.layout.unit(process), line);
+    }
+}
+
+/// The deployer of one run.
+#[derive(Clone, Debug)]
+pub(super) struct KafkaDeployer {
+    layout: Arc<Layout>,
+    phase: Phase,
+    history: History,
+    parts: Parts,
+}
+
+#[derive(Clone, Debug)]
+struct Parts {
+    servers: Servers,
+    admins: Admins,
+    clients: Clients,
+    mirrors: Mirrors,
+}
+
+impl Parts {
+    fn all(&self) -> [&dyn Part; 4] {
+        [&self.servers, &self.admins, &self.clients, &self.mirrors]
+    }
+
+    fn all_mut(&mut self) -> [&mut dyn Part; 4] {
+        [&mut self.servers, &mut self.admins, &mut self.clients, &mut self.mirrors]
+    }
+
+    /// Returns the position in [`Self::all`] of the part that runs a process.
+    fn index(process: &Process) -> usize {
+        match process.kind {
+            ProcessKind::ZooKeeper { .. }
+            | ProcessKind::Controller { .. }
+            | ProcessKind::Broker { .. }
+            | ProcessKind::Replacement { .. } => 0,
+            ProcessKind::Admin => 1,
+            ProcessKind::Producer { .. } | ProcessKind::Consumer { .. } | ProcessKind::Session { .. } => 2,
+            ProcessKind::Mirror { .. } => 3,
+            ProcessKind::Application | ProcessKind::Guest(_) => unreachable!("whole Kafka refuses users' programs"),
+        }
+    }
+}
+
+impl KafkaDeployer {
+    pub(super) fn new(scenario: &Arc<Scenario>, deployment: &Arc<Deployment>) -> Self {
+        let layout = Layout::new(scenario, deployment);
+        let parts = Parts {
+            servers: Servers::new(&layout),
+            admins: Admins::new(&layout),
+            clients: Clients::new(&layout),
+            mirrors: Mirrors::new(&layout),
+        };
+        Self { phase: Phase::WarmUp, history: History::new(&layout), parts, layout: Arc::new(layout) }
+    }
+}
+
+impl Deployer for KafkaDeployer {
+    fn units(&self) -> Vec<Unit> {
+        self.layout.units.clone()
+    }
+
+    fn program(&self, unit: UnitId) -> Program {
+        let process = self.layout.process(self.layout.units[usize::from(unit.0)].process);
+        self.parts.all()[Parts::index(process)].program(process, &self.layout)
+    }
+
+    fn handle(&mut self, unit: UnitId, event: Event, now: Instant, out: &mut Output) -> Result<()> {
+        let layout = &*self.layout;
+        let unit = &layout.units[usize::from(unit.0)];
+        let mut context = Context { layout, now, phase: self.phase, out, history: &mut self.history };
+        if let Some(saw) = life_cycle(&event) {
+            for id in unit.joined.map(|(controller, _)| controller).into_iter().chain([unit.process]) {
+                context.record(layout.process(id), saw.clone());
+            }
+        }
+
+        let process = layout.process(unit.process);
+        let result = self.parts.all_mut()[Parts::index(process)].handle(process, event, &mut context);
+        result.with_context(|| format!("{} at {now}", process.name))
+    }
+
+    fn enter_phase(&mut self, phase: Phase, now: Instant, out: &mut Output) {
+        self.phase = phase;
+        let mut context = Context { layout: &self.layout, now, phase, out, history: &mut self.history };
+        for part in self.parts.all_mut() {
+            part.enter_phase(phase, &mut context);
+        }
+    }
+
+    fn status(&self, process: ProcessId) -> Status {
+        let process = self.layout.process(process);
+        self.parts.all()[Parts::index(process)].status(process)
+    }
+
+    fn fork(&self) -> Box<dyn Deployer> {
+        Box::new(self.clone())
+    }
+}
+
+fn life_cycle(event: &Event) -> Option<Saw> {
+    match event {
+        Event::Started => Some(Saw::Started),
+        Event::Ended { status: None } => Some(Saw::Killed),
+        Event::Ended { status: Some(status) } => Some(Saw::Exited { why: format!("exit status {status}") }),
+        Event::Paused => Some(Saw::Paused),
+        Event::Resumed => Some(Saw::Resumed),
+        Event::Line(_) | Event::Signal(_) | Event::Order(_) => None,
+    }
+}

@@ -1,0 +1,35 @@
+//! The brokers, controllers and ZooKeeper servers.
+
+use anyhow::Result;
+use faultline_jvm::{Event, Program};
+use faultline_run::whole::Status;
+use faultline_scenario::deployment::Process;
+use faultline_types::guest::Phase;
+
+use super::deployer::{Context, Part};
+use super::layout::Layout;
+
+#[derive(Clone, Debug)]
+pub(super) struct Servers;
+
+impl Servers {
+    pub(super) fn new(_: &Layout) -> Self {
+        Self
+    }
+}
+
+impl Part for Servers {
+    fn program(&self, _: &Process, _: &Layout) -> Program {
+        Program { commands: vec![vec!["faultline.deployer.Idle".to_owned()]], ..Program::default() }
+    }
+
+    fn handle(&mut self, _: &Process, _: Event, _: &mut Context<'_>) -> Result<()> {
+        Ok(())
+    }
+
+    fn enter_phase(&mut self, _: Phase, _: &mut Context<'_>) {}
+
+    fn status(&self, _: &Process) -> Status {
+        Status::default()
+    }
+}

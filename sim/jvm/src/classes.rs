@@ -1,0 +1,193 @@
+//! Derives the classes that a JVM needs from the user's JDK and jars, and keeps them in the user's cache.
+//!
+//! The program carries only our own sources. The patch of the JDK and the rewritten jars never leave the machine.
+
+use std::ffi::OsString;
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
+use std::{env, fs};
+
+use anyhow::{Context, Result, ensure};
+use ring::digest;
+
+use crate::jdk::Jdk;
+use crate::pool::Tuning;
+use crate::scratch::Scratch;
+use crate::tools::{cache, run, timeout};
+
+/// The path and text of each source of the runtime.
+const SOURCES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/java.rs"));
+
+/// Lets the runtime, and rewritten classes, call the kernel in `java.base`.
+const EXPORT: &str = "--add-exports=java.base/jdk.internal.faultline=ALL-UNNAMED";
+/// Options for a JVM that ends within seconds.
+const BRIEF: [&str; 3] = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"];
+/// Compiling and rewriting take far longer than any step of a run. They get this many times its limit.
+const PATIENCE: u32 = 10;
+
+/// The code that the programs of a run share.
+#[derive(Debug)]
+pub struct Application<'a> {
+    /// The name of the jars in messages, such as `Kafka 3.9.1`.
+    pub name: &'a str,
+    /// The absolute paths of the jars and directories of classes, in the order in which Java searches them.
+    pub class_path: &'a [PathBuf],
+    /// The path and text of sources to compile against them. Their classes come first, and may use `faultline.runtime`.
+    pub sources: &'a [(&'a str, &'a str)],
+}
+
+/// The prepared classes.
+#[derive(Debug)]
+pub(crate) struct Classes {
+    java: PathBuf,
+    /// The kernel, and the classes of the JDK that call it.
+    patch: OsString,
+    class_path: OsString,
+    /// The time after which a JVM that has not answered counts as hung.
+    pub(crate) timeout: Duration,
+}
+
+impl Classes {
+    /// Returns the command that starts a JVM.
+    pub(crate) fn command(&self, tuning: Tuning) -> Command {
+        let mut java = Command::new(&self.java);
+        // The user's options and locale could change a run, and print to the link.
+        java.env_clear().env("LC_ALL", "C.UTF-8").env("MALLOC_ARENA_MAX", "2");
+        java.args(include_str!("../java/jvm.options").lines().filter(|line| line.starts_with('-')));
+        if tuning == Tuning::FewRuns {
+            java.args(["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=160m"]);
+        }
+        if let Some(options) = env::var_os("FAULTLINE_JVM_OPTIONS") {
+            java.args(options.to_string_lossy().split_whitespace());
+        }
+        java.arg(&self.patch).arg(EXPORT).arg("-cp").arg(&self.class_path).arg("faultline.runtime.Link");
+        java
+    }
+}
+
+/// Compiles and rewrites whatever the cache lacks.
+pub(crate) fn prepare(jdk: &Jdk, application: &Application<'_>, progress: fn(&str)) -> Result<Classes> {
+    ensure!(cfg!(target_os = "linux"), "{} runs in the simulation only on Linux", application.name);
+    let builder = Builder { jdk, timeout: timeout()? };
+    let jdk_identity = format!("{} {}", jdk.version, describe(&jdk.home.join("lib/modules"))?);
+
+    let runtime = cached("runtime", &format!("{jdk_identity} {SOURCES:?}"), |scratch| {
+        progress(&format!("deriving a patch for JDK {}; this is done once", jdk.version));
+        builder.build_runtime(scratch)
+    })?;
+
+    // Rewritten jars depend on the rewriter, but not on the rest of the runtime.
+    let rewriter = Vec::from_iter(SOURCES.iter().filter(|(path, _)| path.starts_with("java/rewriter/")));
+    let mut identity = format!("{} {rewriter:?}", jdk.version);
+    for entry in application.class_path {
+        identity += &describe(entry)?;
+    }
+    let libraries = cached("jars", &identity, |scratch| {
+        progress(&format!("rewriting the classes of {}; this is done once, and takes a minute", application.name));
+        builder.rewrite(&runtime, application.class_path, &[], scratch)
+    })?;
+
+    let programs = cached("programs", &format!("{identity} {runtime:?} {:?}", application.sources), |scratch| {
+        let mut class_path = vec![runtime.join("runtime")];
+        class_path.extend_from_slice(application.class_path);
+        let options = [OsString::from("-cp"), env::join_paths(class_path)?];
+        builder
+            .compile(application.sources, &options, "compiled", scratch)
+            .with_context(|| format!("our programs do not compile against {}", application.name))?;
+        builder.rewrite(&runtime, &[scratch.path.join("compiled")], application.class_path, scratch)
+    })?;
+
+    let mut patch = OsString::from("--patch-module=java.base=");
+    patch.push(env::join_paths([runtime.join("kernel"), runtime.join("jdk")])?);
+    // The originals come last, and supply only the resources.
+    let mut class_path = vec![runtime.join("runtime"), programs.join("classes.jar"), libraries.join("classes.jar")];
+    class_path.extend_from_slice(application.class_path);
+    Ok(Classes { java: jdk.tool("java"), patch, class_path: env::join_paths(class_path)?, timeout: builder.timeout })
+}
+
+/// Returns the cache's directory for `identity`. If there is none, `build` fills `out` in a scratch directory.
+fn cached(kind: &str, identity: &str, build: impl FnOnce(&mut Scratch) -> Result<()>) -> Result<PathBuf> {
+    let mut name = format!("{kind}-");
+    for byte in &digest::digest(&digest::SHA256, identity.as_bytes()).as_ref()[..8] {
+        write!(name, "{byte:02x}")?;
+    }
+    let directory = cache()?.join(name);
+    if directory.is_dir() {
+        return Ok(directory);
+    }
+
+    let mut scratch = Scratch::new(&cache()?)?;
+    fs::create_dir(scratch.path.join("out"))?;
+    build(&mut scratch)?;
+    match fs::rename(scratch.path.join("out"), &directory) {
+        // Another process has built the same meanwhile.
+        Err(_) if directory.is_dir() => Ok(directory),
+        moved => moved.with_context(|| format!("cannot write {}", directory.display())).map(|()| directory),
+    }
+}
+
+/// Returns the path, size and modification time of a file, or of each file below a directory.
+fn describe(path: &Path) -> Result<String> {
+    let mut description = String::new();
+    let mut pending = vec![path.to_owned()];
+    while let Some(path) = pending.pop() {
+        let metadata = fs::metadata(&path).with_context(|| format!("cannot read {}", path.display()))?;
+        if metadata.is_dir() {
+            let mut children = fs::read_dir(&path)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
+            children.sort();
+            pending.extend(children);
+        } else {
+            writeln!(description, "{} {} {:?}", path.display(), metadata.len(), metadata.modified()?)?;
+        }
+    }
+    Ok(description)
+}
+
+struct Builder<'a> {
+    jdk: &'a Jdk,
+    timeout: Duration,
+}
+
+impl Builder<'_> {
+    fn build_runtime(&self, scratch: &mut Scratch) -> Result<()> {
+        let part = |name: &str| Vec::from_iter(SOURCES.iter().copied().filter(|(path, _)| path.starts_with(name)));
+        let unfit = || format!("JDK {} in {} does not fit the runtime", self.jdk.version, self.jdk.home.display());
+
+        let options = ["--patch-module=java.base=java/kernel".into()];
+        self.compile(&part("java/kernel/"), &options, "out/kernel", scratch).with_context(unfit)?;
+        let options = ["--patch-module=java.base=out/kernel".into(), EXPORT.into()];
+        self.compile(&part("java/runtime/"), &options, "out/runtime", scratch).with_context(unfit)?;
+        self.compile(&part("java/rewriter/"), &[], "out/rewriter", scratch).with_context(unfit)?;
+
+        let mut java = Command::new(self.jdk.tool("java"));
+        java.args(BRIEF).args(["-cp", "out/rewriter", "faultline.rewriter.JdkPatch", "out/jdk"]);
+        run(&mut java, scratch, self.timeout * PATIENCE).with_context(unfit)?;
+        Ok(())
+    }
+
+    fn compile(&self, sources: &[(&str, &str)], options: &[OsString], out: &str, scratch: &mut Scratch) -> Result<()> {
+        let mut javac = Command::new(self.jdk.tool("javac"));
+        javac.args(BRIEF.map(|option| format!("-J{option}")));
+        javac.args(["-proc:none", "-nowarn", "-Xmaxerrs", "5", "-encoding", "UTF-8", "-implicit:none", "-d", out]);
+        javac.args(options);
+        for (name, text) in sources {
+            let file = scratch.path.join(name);
+            fs::create_dir_all(file.parent().expect("the file is in the scratch directory"))?;
+            fs::write(file, text)?;
+            javac.arg(name);
+        }
+        run(&mut javac, scratch, self.timeout * PATIENCE)?;
+        Ok(())
+    }
+
+    /// Rewrites the classes of `inputs`, which may refer to those of `libraries`, into `out/classes.jar`.
+    fn rewrite(&self, runtime: &Path, inputs: &[PathBuf], libraries: &[PathBuf], scratch: &mut Scratch) -> Result<()> {
+        let mut java = Command::new(self.jdk.tool("java"));
+        java.args(BRIEF).arg("-cp").arg(runtime.join("rewriter")).arg("faultline.rewriter.Jars");
+        java.arg("out/classes.jar").args(inputs).arg("--").args(libraries);
+        run(&mut java, scratch, self.timeout * PATIENCE).context("cannot rewrite the jars")?;
+        Ok(())
+    }
+}

@@ -1,0 +1,116 @@
+//! The interface between the runtime and the code that knows the programs.
+
+use std::fmt::Debug;
+
+use anyhow::Result;
+use faultline_cluster::messages::Timer;
+use faultline_run::whole::{Order, Sighting, Status};
+use faultline_types::guest::Phase;
+use faultline_types::id::{Port, ProcessId};
+use faultline_types::observation::Observation;
+use faultline_types::time::Instant;
+
+/// The position of a unit in [`Deployer::units`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct UnitId(pub u16);
+
+/// A place for one operating-system process, with an address and a directory that outlive its restarts.
+#[derive(Clone, Debug)]
+pub struct Unit {
+    /// Its host name in the simulation, which also names its directory and its log. It has only ASCII letters, digits,
+    /// `-`, `_` and `.`, and begins with a letter.
+    pub name: String,
+    /// The engine's process, which owns all of its sockets but those in `joined`.
+    pub process: ProcessId,
+    /// The engine's process of which `process` is a joined part, with the port on which that one listens. The program
+    /// starts when both have.
+    pub joined: Option<(ProcessId, Port)>,
+}
+
+/// The definition of a process at its start.
+#[derive(Clone, Debug, Default)]
+pub struct Program {
+    /// The files to write first, by their path in the unit's directory. They survive a power loss.
+    pub files: Vec<(String, String)>,
+    /// The system properties.
+    pub properties: Vec<(String, String)>,
+    /// Main classes with their arguments. Each runs in a fresh process, once the previous one has exited with 0.
+    pub commands: Vec<Vec<String>>,
+    /// The directories that can fail by themselves, in the engine's order, by their path in the unit's directory.
+    pub dirs: Vec<String>,
+}
+
+/// Returns the absolute path by which a program knows a file in its unit's directory. It is the same in every JVM.
+pub fn data_path(unit: &str, path: &str) -> String {
+    format!("/proc/self/cwd/disk/{unit}/{path}")
+}
+
+/// Something that happened to a unit.
+#[derive(Clone, Debug)]
+pub enum Event {
+    /// Its program has started.
+    Started,
+    /// Its program was killed, lost power or exited.
+    Ended {
+        /// The exit status, if it exited.
+        status: Option<i32>,
+    },
+    /// It was paused.
+    Paused,
+    /// It was resumed.
+    Resumed,
+    /// Its program has called `Console.emit`.
+    Line(String),
+    /// The run has signalled it as it would signal a model.
+    Signal(Timer),
+    /// An operator has given it an order.
+    Order(Order),
+}
+
+/// A deployer's reaction to an event.
+#[derive(Debug, Default)]
+pub struct Output {
+    pub(crate) lines: Vec<(UnitId, String)>,
+    pub(crate) sightings: Vec<Sighting>,
+}
+
+impl Output {
+    /// Sends a line to a program's `Console.take`. It is dropped if the program is down.
+    pub fn send(&mut self, unit: UnitId, line: String) {
+        self.lines.push((unit, line));
+    }
+
+    /// Passes an observation to the invariants and the reports.
+    pub fn observe(&mut self, process: ProcessId, what: Observation) {
+        self.sightings.push(Sighting { process, what, is_checked: true });
+    }
+
+    /// Passes an observation to the reports alone.
+    pub fn observe_for_reports(&mut self, process: ProcessId, what: Observation) {
+        self.sightings.push(Sighting { process, what, is_checked: false });
+    }
+}
+
+/// Defines the programs of one run, and interprets what they report. It must be a function of its inputs.
+pub trait Deployer: Debug + Send {
+    /// Returns the units. Each of the engine's processes belongs to exactly one.
+    fn units(&self) -> Vec<Unit>;
+
+    /// Returns the program that a unit starts now.
+    fn program(&self, unit: UnitId) -> Program;
+
+    /// Handles an event at the true time `now`.
+    ///
+    /// # Errors
+    /// A program's report makes no sense, or says that it cannot do its job. The run then has no verdict.
+    fn handle(&mut self, unit: UnitId, event: Event, now: Instant, out: &mut Output) -> Result<()>;
+
+    /// Handles the start of a phase of the run.
+    fn enter_phase(&mut self, phase: Phase, now: Instant, out: &mut Output);
+
+    /// Returns the status of one of the engine's processes.
+    fn status(&self, process: ProcessId) -> Status;
+
+    /// Returns a copy.
+    fn fork(&self) -> Box<dyn Deployer>;
+}
