@@ -10,10 +10,12 @@ use faultline_types::id::{BrokerId, HostId};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
+use super::ChaosKind;
 use super::generate::{MOMENT, log_span, unsynced};
 use super::targeting::Targeting;
 use crate::ensemble::Member;
 use crate::fault::{DnsAnswer, Fault, HostSelector, Place, ProcessSelector, Route};
+use crate::hosted::support::has_kind;
 use crate::netem::{Correlated, Loss, Netem};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -103,6 +105,7 @@ impl<'a> CompoundFault<'a> {
                     let length = self.session_share(60, 200);
                     self.add(after, length, Fault::Pause { process: controller });
                 }
+                _ if !has_kind(self.scenario, ChaosKind::AuthFailed) => {}
                 _ => self.add(after, MOMENT, Fault::AuthFailed { process: controller }),
             }
         }

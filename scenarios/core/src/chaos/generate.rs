@@ -125,8 +125,8 @@ impl ChaosProfile {
             ChaosKind::LinkDown => Fault::LinkDown { host: host(random) },
             ChaosKind::Dns => {
                 let servers = server_hosts(scenario);
-                // Hosted servers do not support the last answer, another server's address.
-                let answers = if crate::hosted::code_of(scenario).is_some() { 3 } else { 4 };
+                // The adapters do not support the last answer, another server's address.
+                let answers = if crate::hosted::whole::asks_for_adapters(scenario) { 3 } else { 4 };
                 let answer = match random.below(answers) {
                     0 => DnsAnswer::Error,
                     1 => DnsAnswer::Timeout,

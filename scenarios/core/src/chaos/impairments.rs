@@ -6,6 +6,7 @@ use faultline_types::time::Span;
 use super::generate::log_span;
 use super::targeting::Targeting;
 use crate::fault::{DiskOps, Errno, Fault, HostSelector};
+use crate::hosted::whole::is_whole;
 use crate::netem::{Distribution, Loss, Netem, Slot};
 use crate::scenario::Scenario;
 use crate::units::Share;
@@ -58,7 +59,8 @@ pub(super) fn slot(random: &mut Random) -> Slot {
 pub(super) fn failing_disk(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Fault {
     let jbod =
         Vec::from_iter(scenario.cluster.kafka.initial_brokers().filter(|it| it.config.log_dirs.paths().len() > 1));
-    if !jbod.is_empty() && random.chance(3, 4) {
+    // In whole Kafka, a host's log directories share one disk.
+    if !jbod.is_empty() && !is_whole(scenario) && random.chance(3, 4) {
         let broker = random.pick(&jbod);
         let (host, dir) = (HostSelector::Host(broker.host), random.pick(broker.config.log_dirs.paths()).clone());
         return Fault::FailDisk { host, dir: Some(dir), errno: Errno::Io, ops: DiskOps::ALL, share: Share::ALL };

@@ -11,7 +11,7 @@ use faultline_types::time::Span;
 
 use crate::cleanup;
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
-use crate::hosted::{code_of, hosts_replication};
+use crate::hosted::{adapts_replication, code_of, whole};
 use crate::operation::{Condition, Operation, Partitions, Roll, Step};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -117,8 +117,9 @@ impl Draft<'_> {
         let changes_topics = used.iter().any(|it| matches!(it, Procedure::AddPartitions | Procedure::Recreate))
             || self.scenario.faults.iter().any(|planned| planned.fault.operation().is_some());
         match procedure {
-            Procedure::Upgrade | Procedure::Recreate if code_of(self.scenario).is_some() => false,
-            Procedure::DeleteRecords if hosts_replication(kafka) => false,
+            Procedure::Upgrade if code_of(self.scenario).is_some() => false,
+            Procedure::Recreate if whole::asks_for_adapters(self.scenario) => false,
+            Procedure::DeleteRecords if adapts_replication(kafka) => false,
             Procedure::Configure | Procedure::Elect | Procedure::Roll | Procedure::Upgrade => true,
             Procedure::Reassign | Procedure::Emergency | Procedure::Absence => self.brokers().len() > 1,
             Procedure::Evacuate => has_room,

@@ -1,13 +1,15 @@
 //! Scenarios in which Kafka's own code replaces models (`--kafka-jars`).
 //!
-//! [`host`] prepares a scenario, and [`check`] refuses what the hosted parts do not support. The generators ask the same
-//! rules, which are in `support`.
+//! There are two ways to do that. [`whole`] runs all of Kafka, of any release. The adapters run the controllers or the
+//! replication of Kafka 4.4 among models; [`host`] prepares a scenario for them, and their rules are in `support`.
+//! [`check`] refuses what either does not support, and the generators ask the same rules.
 
 pub(crate) mod support;
+pub mod whole;
 
 use std::collections::BTreeMap;
 
-use faultline_types::kafka::hosted::KafkaCode;
+use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
 
 use crate::Scenario;
 use crate::cluster::{FIXED, Kafka};
@@ -18,10 +20,12 @@ use crate::schedule::Schedule;
 pub(crate) const KEY: &str = "kafka_code";
 /// The key of the jars' hashes. With them in the file, a campaign's stored scenario identifies the code that ran.
 pub(crate) const JARS_KEY: &str = "kafka_jars";
-/// The values of [`KEY`], each with whether it hosts the controllers and the replication.
+/// The values of [`KEY`] that select adapters, each with whether it hosts the controllers and the replication.
 pub(crate) const PARTS: [(&str, (bool, bool)); 3] =
     [("controllers", (true, false)), ("replication", (false, true)), ("both", (true, true))];
-/// The release whose classes can be hosted.
+/// All values of [`KEY`].
+pub(crate) const WORDS: [&str; 4] = [PARTS[0].0, PARTS[1].0, PARTS[2].0, whole::WORD];
+/// The release whose classes the adapters host.
 const VERSION: &str = "4.4.0";
 
 /// Makes a scenario run the jars with these hashes, in the parts that it has chosen or else in both. Returns notes on
@@ -62,6 +66,10 @@ pub fn host(scenario: &mut Scenario, jars: BTreeMap<String, String>) -> Vec<Stri
 
 /// Returns a hosted scenario for the models, with the known bugs of the hosted release.
 pub fn on_models(scenario: &Scenario) -> Scenario {
+    if whole::is_whole(scenario) {
+        // Its versions and known bugs are those of the release already.
+        return scenario.in_each_cluster(|one| set_kafka_code(&mut one.cluster.kafka, None));
+    }
     let mut modelled = scenario.clone();
     let kafka = &mut modelled.cluster.kafka;
     set_kafka_code(kafka, None);
@@ -76,7 +84,9 @@ pub fn on_models(scenario: &Scenario) -> Scenario {
 /// Lists everything that is unsupported, one line each, with the reason and an alternative.
 pub fn check(scenario: &Scenario, schedule: &Schedule) -> Result<(), String> {
     let Some(code) = code_of(scenario) else { return Ok(()) };
-    let problems = support::problems(scenario, schedule, code);
+    let is_whole = code.whole.is_some();
+    let problems =
+        if is_whole { whole::problems(scenario, schedule) } else { support::problems(scenario, schedule, code) };
     if problems.is_empty() {
         return Ok(());
     }
@@ -86,7 +96,7 @@ pub fn check(scenario: &Scenario, schedule: &Schedule) -> Result<(), String> {
         message += &format!("\n  - {problem}");
     }
     let controllers_alone = KafkaCode { controllers: true, replication: false, jars: BTreeMap::new(), whole: None };
-    if support::problems(scenario, schedule, &controllers_alone).is_empty() {
+    if !is_whole && support::problems(scenario, schedule, &controllers_alone).is_empty() {
         message += &format!("\nWith `--set {KEY}=controllers` it runs as it is, with modelled replication.");
     }
     Err(message)
@@ -103,9 +113,26 @@ pub(crate) fn hosts_replication(kafka: &Kafka) -> bool {
     kafka_code(kafka).is_some_and(|code| code.replication)
 }
 
+/// Returns whether a cluster's replication runs in an adapter, which lacks features that whole Kafka has.
+pub(crate) fn adapts_replication(kafka: &Kafka) -> bool {
+    kafka_code(kafka).is_some_and(|code| code.replication && code.whole.is_none())
+}
+
 /// Returns the value of the key `kafka_code` that chooses these parts.
 pub fn parts_word(code: &KafkaCode) -> &'static str {
+    if code.whole.is_some() {
+        return whole::WORD;
+    }
     PARTS.iter().find(|(_, parts)| *parts == (code.controllers, code.replication)).map_or("none", |(word, _)| word)
+}
+
+/// Returns the parts that a value of the key `kafka_code` chooses. `details` matter only to whole Kafka.
+pub(crate) fn parts_of(word: &str, jars: BTreeMap<String, String>, details: WholeKafka) -> Option<KafkaCode> {
+    if word == whole::WORD {
+        return Some(whole::code(jars, details));
+    }
+    let &(_, (controllers, replication)) = PARTS.iter().find(|(known, _)| *known == word)?;
+    Some(KafkaCode { controllers, replication, jars, whole: None })
 }
 
 /// Returns whether the models follow the hosted release. The idealised version does, without the models' known bugs.

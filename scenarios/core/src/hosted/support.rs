@@ -1,11 +1,11 @@
-//! The limits of hosted runs. Each reason ends with what would be valid.
+//! The limits of the adapters. Each reason ends with what would be valid.
 
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::dynamic_config::{Properties, overlay};
 use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::time::Span;
 
-use super::{VERSION, code_of, has_hosted_rules};
+use super::{VERSION, code_of, has_hosted_rules, whole};
 use crate::chaos::ChaosKind;
 use crate::fault::{DnsAnswer, Fault};
 use crate::operation::{Operation, Roll};
@@ -40,13 +40,22 @@ pub(super) fn problems(scenario: &Scenario, schedule: &Schedule, code: &KafkaCod
             );
         }
     }
-    if let Some(chaos) = scenario.chaos.as_ref().filter(|chaos| !chaos.weights.is_empty())
-        && chaos.weights.iter().all(|(kind, _)| lacks_kind(code, kind))
-    {
-        let kinds = unsupported_kinds(scenario).join(", ");
-        found.push(format!("`chaos`: none of its kinds is supported ({kinds}); add another, such as `host-crash`"));
-    }
+    found.extend(of_chaos(scenario, |kind| lacks_kind(code, kind)));
+    distinct(found)
+}
 
+/// Returns a problem if the scenario's chaos profile has only kinds that are left out.
+pub(super) fn of_chaos(scenario: &Scenario, is_left_out: impl Fn(ChaosKind) -> bool) -> Option<String> {
+    let chaos = scenario.chaos.as_ref().filter(|chaos| !chaos.weights.is_empty())?;
+    if !chaos.weights.iter().all(|(kind, _)| is_left_out(kind)) {
+        return None;
+    }
+    let kinds = unsupported_kinds(scenario).join(", ");
+    Some(format!("`chaos`: none of its kinds is supported ({kinds}); add another, such as `host-crash`"))
+}
+
+/// Removes repetitions, and keeps the order.
+pub(super) fn distinct(found: Vec<String>) -> Vec<String> {
     let mut distinct = Vec::new();
     for problem in found {
         if !distinct.contains(&problem) {
@@ -249,6 +258,9 @@ pub(crate) fn has_kind(scenario: &Scenario, kind: ChaosKind) -> bool {
 
 /// Kinds that need ZooKeeper, mirrors or transactions are left out by their prerequisites.
 fn lacks_kind(code: &KafkaCode, kind: ChaosKind) -> bool {
+    if code.whole.is_some() {
+        return whole::faults::lacks_kind(kind);
+    }
     match kind {
         ChaosKind::FailDisk | ChaosKind::FillDisk | ChaosKind::UpgradeKraftVersion | ChaosKind::WrongAddress => true,
         ChaosKind::DamageIndexes => code.replication,

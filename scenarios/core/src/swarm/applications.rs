@@ -17,7 +17,8 @@ use faultline_types::time::Span;
 use super::configuration;
 use crate::choice::server_hosts;
 use crate::cluster::Kafka;
-use crate::hosted::hosts_replication;
+use crate::extras::whole_kafka;
+use crate::hosted::adapts_replication;
 use crate::scenario::Scenario;
 use crate::workload::{ClientGroup, TopicSpec, Workload};
 
@@ -40,7 +41,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     let servers = server_hosts(scenario);
     let hosts = scenario.topology.host_ids().filter(|host| !servers.contains(host)).collect();
     configure_brokers(&mut scenario.cluster.kafka, &mut random);
-    let has_transactions = random.chance(3, 4) && !hosts_replication(&scenario.cluster.kafka);
+    let has_transactions = random.chance(3, 4) && !adapts_replication(&scenario.cluster.kafka);
     let mut draft = Draft { kafka: &scenario.cluster.kafka, workload: &mut scenario.workload, hosts, random };
     draft.producers(has_transactions);
     draft.consumers(has_transactions);
@@ -228,8 +229,11 @@ impl Draft<'_> {
         }
     }
 
-    /// Picks a library; Java's in half of the cases.
+    /// Picks a library; Java's in half of the cases. Whole Kafka has no other.
     fn client(&mut self) -> ClientProfile {
+        if whole_kafka(self.kafka).is_some() {
+            return ClientProfile::Java;
+        }
         ClientProfile::NAMES[self.random.weighted(&[3, 1, 1, 1])].1
     }
 

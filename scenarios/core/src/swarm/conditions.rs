@@ -9,7 +9,8 @@ use faultline_types::kafka::config::{BrokerConfig, ReplicaSelector, Text};
 use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
-use crate::hosted::hosts_replication;
+use crate::hosted::whole::is_whole;
+use crate::hosted::{adapts_replication, hosts_replication};
 use crate::netem::Netem;
 use crate::scenario::Scenario;
 
@@ -23,6 +24,8 @@ const SLOW_FSYNC_US: (u64, u64) = (2_000, 60_000);
 const THREAD_DELAY_US: (u64, u64) = (3_000, 100_000);
 /// Sequential messages and fsyncs until a new cluster serves its clients.
 const START_UP_STEPS: u64 = 60;
+/// The same for whole Kafka, which also negotiates versions on every connection, and syncs more files.
+const WHOLE_START_UP_STEPS: u64 = 150;
 /// Longest step with which a cluster is sure to be steady after the warm-up. A lone broker creates ZooKeeper's paths
 /// one by one, so the faults of a slower cluster may begin while it starts.
 const MAX_STEADY_STEP: Span = Span::from_ms(100);
@@ -51,7 +54,8 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
             host.thread_delay = delay;
         }
     }
-    scenario.phases.warm_up += whole_seconds(step * START_UP_STEPS);
+    let start_up_steps = if is_whole(scenario) { WHOLE_START_UP_STEPS } else { START_UP_STEPS };
+    scenario.phases.warm_up += whole_seconds(step * start_up_steps);
     if step > MAX_STEADY_STEP {
         scenario.expect.steady_state.clear();
         // Each abort makes a transform fetch its input again, so more of them would leave it behind without any fault.
@@ -66,7 +70,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     }
     if random.chance(1, 12) {
         shorten_retention(scenario, random);
-    } else if random.chance(1, 12) && !hosts_replication(&scenario.cluster.kafka) {
+    } else if random.chance(1, 12) && !adapts_replication(&scenario.cluster.kafka) {
         compact(scenario, random);
     }
     if random.chance(1, 10) {
@@ -82,6 +86,7 @@ pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     if random.chance(1, 10) {
         expire_offsets(scenario);
     }
+    // Several directories matter only if one can fail alone, which none can on Kafka's own code.
     if random.chance(1, 8) && !hosts_replication(&scenario.cluster.kafka) {
         for config in brokers(scenario) {
             config.set("log.dirs", "/data/1,/data/2").expect("these are two directories");

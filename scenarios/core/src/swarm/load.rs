@@ -9,6 +9,7 @@ use faultline_types::random::{Purpose, Random, named};
 use faultline_types::time::Span;
 
 use crate::hosted::code_of;
+use crate::hosted::whole::is_whole;
 use crate::mirror::Mirror;
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
@@ -90,7 +91,9 @@ pub(super) fn thin_out(scenario: &mut Scenario, config_number: u64, max_rate: u3
 /// Leaves out most idle traffic of mirrors and migrations, which wait for timers of minutes. Their faults are sparse, so
 /// the bursts cost little and stay.
 pub(super) fn thin_out_long_runs(scenario: &mut Scenario, config_number: u64) {
-    if Random::new(config_number, Purpose::World, named("idle traffic")).chance(1, UNTHINNED_LONG_RUN) {
+    if Random::new(config_number, Purpose::World, named("idle traffic")).chance(1, UNTHINNED_LONG_RUN)
+        && !is_whole(scenario)
+    {
         return;
     }
     let mirrors = scenario.mirrors.clone();

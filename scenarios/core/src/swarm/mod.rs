@@ -263,7 +263,7 @@ impl Swarm {
         if self.configuration.is_generated() {
             start::generate(&mut scenario, &self.base, config_number);
             crate::strict_isr::set(&mut scenario.cluster.kafka);
-            hosted::fit_replication(&mut scenario);
+            hosted::fit(&mut scenario);
         }
         scenario.description = format!(
             "Generated {} {config_number} of the profile `{}` on {}.",

@@ -3,7 +3,7 @@
 use faultline_types::defect::{Defect, Defects, System};
 use faultline_types::id::{BrokerId, HostId, Sid};
 use faultline_types::kafka::config::BrokerConfig;
-use faultline_types::kafka::hosted::KafkaCode;
+use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::kraft::rules::KraftRelease;
@@ -206,13 +206,41 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
     kafka
 }
 
-/// Reads `kafka_code:` and `kafka_jars:`. The hashes alone host nothing.
+/// Reads `kafka_code:` and the keys that go with it, which alone host nothing.
 fn read_kafka_code(fields: &mut Fields<'_>) -> Option<KafkaCode> {
     let listed = fields.optional(hosted::JARS_KEY);
     let entries = listed.iter().flat_map(|item| item.entries("jars and their hashes"));
     let jars = entries.filter_map(|(key, hash)| Some((key.name.clone(), hash.text("a SHA-256")?.to_owned()))).collect();
-    let (controllers, replication) = fields.optional(hosted::KEY)?.choice(&hosted::PARTS)?;
-    Some(KafkaCode { controllers, replication, jars, whole: None })
+    let details = read_whole_kafka(fields);
+    let word = fields.optional(hosted::KEY).and_then(|item| item.choice(&hosted::WORDS.map(|word| (word, word))));
+    if let Some(item) = fields.optional(hosted::whole::PROPERTIES_KEY).filter(|_| word != Some(hosted::whole::WORD)) {
+        item.error("only whole Kafka reads these properties; add `kafka_code: whole`");
+    }
+    hosted::parts_of(word?, jars, details)
+}
+
+/// Reads `kafka_release:` and `kafka_properties:`.
+fn read_whole_kafka(fields: &mut Fields<'_>) -> WholeKafka {
+    let mut whole = WholeKafka::default();
+    if let Some(item) = fields.optional(hosted::whole::RELEASE_KEY) {
+        item.text("a release").unwrap_or_default().clone_into(&mut whole.release);
+    }
+
+    let listed = fields.optional(hosted::whole::PROPERTIES_KEY);
+    for (process, own) in listed.iter().flat_map(|item| item.entries("processes and their properties")) {
+        let id = ["broker", "controller", "zk"].iter().find_map(|kind| process.name.strip_prefix(kind));
+        if id.is_none_or(|id| id.parse::<u16>().is_err()) {
+            own.error("expected the name of a server, such as `broker1`, `controller101` or `zk1`");
+        }
+        for (key, value) in own.entries("properties by their real names") {
+            let Value::Scalar(text) = &value.node.value else {
+                value.error(format!("expected a single value, found {}", value.node.kind()));
+                continue;
+            };
+            whole.properties.entry(process.name.clone()).or_default().insert(key.name.clone(), text.to_string());
+        }
+    }
+    whole
 }
 
 /// Reads `migration:`, the quorum that a ZooKeeper-mode cluster migrates to.

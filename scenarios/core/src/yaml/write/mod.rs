@@ -12,6 +12,7 @@ use std::fmt::Write as _;
 
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::hosted::WholeKafka;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::time::Span;
 use faultline_types::zk::release::ZooKeeperRelease;
@@ -211,6 +212,17 @@ fn disk(disk: &Disk) -> String {
     inline(&fields)
 }
 
+fn whole_kafka(out: &mut Text, whole: &WholeKafka) {
+    if !whole.release.is_empty() {
+        out.field(crate::hosted::whole::RELEASE_KEY, scalar(&whole.release));
+    }
+    out.map(crate::hosted::whole::PROPERTIES_KEY, |out| {
+        for (process, own) in &whole.properties {
+            out.map(scalar(process), |out| own.iter().for_each(|(name, value)| out.field(scalar(name), scalar(value))));
+        }
+    });
+}
+
 fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
     let host = |host| scalar(topology.host_name(host));
     let quorum = cluster.kafka.kraft_quorum();
@@ -247,6 +259,9 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
             out.map(crate::hosted::JARS_KEY, |out| {
                 code.jars.iter().for_each(|(name, hash)| out.field(scalar(name), scalar(hash)));
             });
+        }
+        if let Some(whole) = crate::extras::whole_kafka(kafka) {
+            whole_kafka(out, whole);
         }
         let defaults = kafka.broker_defaults().values();
         let own = |config: &BrokerConfig| {

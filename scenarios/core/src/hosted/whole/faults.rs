@@ -1,0 +1,89 @@
+//! The faults and steps that whole Kafka cannot run. Each reason ends with what would be valid.
+
+use faultline_types::time::Span;
+
+use super::limits::ONE_RELEASE;
+use crate::chaos::ChaosKind;
+use crate::fault::Fault;
+use crate::operation::{Operation, Roll};
+
+const CACHED_READS: &str = "it affects only reads, which always come from the page cache; include writes or fsyncs";
+
+/// Returns why a fault is unsupported, if it is.
+pub(super) fn of_fault(fault: &Fault) -> Option<String> {
+    let reason = match fault {
+        Fault::AuthFailed { .. } => "no event can be injected into ZooKeeper's client; use `pause` or `cut`",
+        Fault::Reconfigure { .. } => "ZooKeeper's servers keep their configuration throughout a run; use `partition`",
+        Fault::DamageIndexes { .. } => "files cannot be damaged; use `host-crash`, after which logs are recovered too",
+        Fault::FailDisk { dir: Some(_), .. } => "a host's log directories share one disk; remove `dir`",
+        Fault::FailDisk { ops, .. } if !ops.write && !ops.sync => CACHED_READS,
+        Fault::SlowDisk { sync: Span::ZERO, .. } | Fault::DiskRate { write: None, iops: None, .. } => CACHED_READS,
+        Fault::Step(step) => return of_operation(&step.operation),
+        Fault::Cut { .. }
+        | Fault::Partition { .. }
+        | Fault::Impair { .. }
+        | Fault::MtuHole { .. }
+        | Fault::FlowLoss { .. }
+        | Fault::FlowDelay { .. }
+        | Fault::Flap { .. }
+        | Fault::RouteLost { .. }
+        | Fault::LinkDown { .. }
+        | Fault::Dns { .. }
+        | Fault::ResetConnections(_)
+        | Fault::Kill { .. }
+        | Fault::Stop { .. }
+        | Fault::Restart { .. }
+        | Fault::Start { .. }
+        | Fault::Pause { .. }
+        | Fault::Gc { .. }
+        | Fault::Cpu { .. }
+        | Fault::HostCrash { .. }
+        | Fault::SlowDisk { .. }
+        | Fault::DiskRate { .. }
+        | Fault::StallDisk { .. }
+        | Fault::FailDisk { .. }
+        | Fault::FillDisk { .. }
+        | Fault::LoseDisk { .. }
+        | Fault::ClockJump { .. }
+        | Fault::ClockDrift { .. }
+        | Fault::ClockStrobe { .. }
+        | Fault::DeleteController
+        | Fault::FailOver { .. }
+        | Fault::FailBack { .. }
+        | Fault::Redirect { .. }
+        | Fault::AddController { .. }
+        | Fault::RemoveController { .. }
+        | Fault::UpgradeKraftVersion => return None,
+    };
+    Some(reason.to_owned())
+}
+
+fn of_operation(operation: &Operation) -> Option<String> {
+    match operation {
+        Operation::Migrate(_) => Some(format!("{ONE_RELEASE}; test each mode on its own, or use the models")),
+        Operation::Roll(Roll { version: Some(_), .. }) | Operation::FinalizeUpgrade { .. } => {
+            Some(format!("{ONE_RELEASE}; use `rolling-restart`"))
+        }
+        Operation::SetConfig { .. }
+        | Operation::ElectLeaders { .. }
+        | Operation::Reassign { .. }
+        | Operation::ExecutePlan { .. }
+        | Operation::CancelReassignment { .. }
+        | Operation::VerifyReassignment { .. }
+        | Operation::AddBroker { .. }
+        | Operation::DecommissionBroker { .. }
+        | Operation::RemoveBroker { .. }
+        | Operation::ReplaceBroker { .. }
+        | Operation::AddPartitions { .. }
+        | Operation::CreateTopic { .. }
+        | Operation::DeleteTopic { .. }
+        | Operation::DeleteRecords { .. }
+        | Operation::Roll(_)
+        | Operation::Wait { .. } => None,
+    }
+}
+
+/// Returns whether the generators must leave out a kind, since [`of_fault`] refuses its faults.
+pub(crate) const fn lacks_kind(kind: ChaosKind) -> bool {
+    matches!(kind, ChaosKind::AuthFailed | ChaosKind::DamageIndexes)
+}

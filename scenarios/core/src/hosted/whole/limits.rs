@@ -1,0 +1,130 @@
+//! The clusters and clients that whole Kafka cannot run. Each reason ends with what would be valid.
+
+use faultline_types::kafka::profile::ClientProfile;
+use faultline_types::options::OptionValue;
+use faultline_types::zk::config::ClientCnxnSocket;
+
+use super::release::{self, line, modelled_version};
+use crate::cluster::Kafka;
+use crate::extras::whole_kafka;
+use crate::workload::Workload;
+use crate::{Scenario, placement, start};
+
+/// The oldest release line whose main classes and clients the deployer supports.
+const OLDEST: (u32, u32) = (2, 8);
+/// The first release line in which KRaft was ready for production (KIP-833).
+const FIRST_WITH_KRAFT: (u32, u32) = (3, 3);
+/// The first release line without ZooKeeper.
+const FIRST_WITHOUT_ZOOKEEPER: (u32, u32) = (4, 0);
+
+/// The reason against migrations and upgrades.
+pub(super) const ONE_RELEASE: &str = "all nodes keep one release and one mode throughout a run";
+
+/// Lists the problems of all clusters and mirrors.
+pub(super) fn of_scenario(scenario: &Scenario) -> Vec<String> {
+    let mut found = Vec::new();
+    if scenario.has_real_clients() {
+        found.push("guests or real clients: only Kafka's Java clients can reach its servers; use a `workload`".into());
+    }
+    for id in scenario.cluster_ids() {
+        let one = scenario.seen_from(id);
+        let prefix = if one.others.is_empty() { String::new() } else { format!("cluster `{}`, ", one.cluster_name) };
+        found.extend(of_cluster(&one).into_iter().map(|problem| format!("{prefix}{problem}")));
+    }
+    found
+}
+
+fn of_cluster(scenario: &Scenario) -> Vec<String> {
+    let kafka = &scenario.cluster.kafka;
+    if !scenario.cluster.has_kafka() {
+        return vec!["no brokers: ZooKeeper runs only as a part of Kafka; add a broker".to_owned()];
+    }
+    let Some(whole) = whole_kafka(kafka) else {
+        return vec!["models: they cannot share a run with whole Kafka; set `kafka_code=whole` for all".to_owned()];
+    };
+    if kafka.migrates() {
+        return vec![format!("the migration to KRaft: {ONE_RELEASE}; test each mode on its own, or use the models")];
+    }
+
+    // Until jars are given, there is no release to check.
+    let mut found = if whole.release.is_empty() { Vec::new() } else { of_release(scenario, &whole.release) };
+    if start::is_stated(scenario) || start::has_sizes(scenario) {
+        found.push("a starting state: whole Kafka starts healthy and empty; replace `start` with faults".into());
+    }
+    if placement::is_mentioned(scenario) {
+        found.push("placement constraints and observers: Apache Kafka lacks them; use racks or an `assignment`".into());
+    }
+    if kafka.brokers.iter().any(|it| (it.stands_by || it.replacement.is_some()) && kafka.is_controller(it.id)) {
+        found.push("a standby broker in a combined node: both roles share a process; use a dedicated broker".into());
+    }
+    if kafka.brokers.iter().any(|broker| broker.config.zookeeper_client_cnxn_socket == ClientCnxnSocket::Netty) {
+        found.push("`zookeeper.clientCnxnSocket`: Netty's sockets are not simulated; use the default".into());
+    }
+    found.extend(of_clients(&scenario.workload));
+    found
+}
+
+/// Lists what the cluster needs and the release lacks. [`release::reader_errors`] finds the rarer features.
+fn of_release(scenario: &Scenario, release: &str) -> Vec<String> {
+    let kafka = &scenario.cluster.kafka;
+    if let Some(problem) = of_mode(kafka, release) {
+        return vec![problem];
+    }
+
+    let mut found = Vec::new();
+    if let Some(version) = modelled_version(kafka, release).filter(|version| *version != kafka.version) {
+        found.push(format!(
+            "Kafka {}: the jars decide the release; set `kafka.version={version}`, or use other jars",
+            kafka.version
+        ));
+    }
+    for bug in release::absent_bugs(&scenario.cluster) {
+        found.push(format!(
+            "the known bug {bug}: Kafka {release} does not have it, and a bug flag cannot change Kafka's own code; \
+             remove it, or use the jars of an affected release"
+        ));
+    }
+
+    if let Some(quorum) = kafka.kraft_quorum() {
+        if quorum.initial.is_some() && !kafka.kraft_release().changes_voters() {
+            found.push(format!("`initial_controllers`: Kafka {release} has no dynamic quorum; use 3.9 or later"));
+        }
+        if quorum.config.auto_join_enable && !kafka.kraft_release().rules().auto_join {
+            found.push(format!("`controller.quorum.auto.join.enable`: Kafka {release} lacks it; use 4.2 or later"));
+        }
+    }
+    let of_members = scenario.workload.consumers.iter().map(|entry| kafka.check_member(&entry.config));
+    let lacking = of_members.chain([kafka.check_transaction_feature()]).filter_map(Result::err);
+    found.extend(lacking.map(|message| format!("Kafka {release}: {message}")));
+    found
+}
+
+/// Returns why a release cannot run a cluster at all, if it cannot.
+fn of_mode(kafka: &Kafka, release: &str) -> Option<String> {
+    let Some(line) = line(release).filter(|line| *line >= OLDEST) else {
+        return Some(format!("Kafka {release}: whole Kafka needs a release from 2.8 on, such as 3.9.1"));
+    };
+    if kafka.is_kraft() && line < FIRST_WITH_KRAFT {
+        return Some(format!("KRaft: it is only a preview in Kafka {release}; use 3.3 or later, or ZooKeeper mode"));
+    }
+    if !kafka.is_kraft() && line >= FIRST_WITHOUT_ZOOKEEPER {
+        return Some(format!(
+            "ZooKeeper: Kafka {release} has no ZooKeeper mode; use `--kafka-jars 3.9.1`, or a KRaft cluster such as \
+             `three-zones`"
+        ));
+    }
+    None
+}
+
+fn of_clients(workload: &Workload) -> Vec<String> {
+    let mut found = Vec::new();
+    let of_producers = workload.producers.iter().map(|entry| entry.config.client);
+    let of_consumers = workload.consumers.iter().map(|entry| entry.config.client);
+    for client in of_producers.chain(of_consumers).filter(|client| *client != ClientProfile::Java) {
+        found.push(format!("`client: {}`: the jars have only the Java clients; set `client=java`", client.show()));
+    }
+    if !workload.sessions.is_empty() {
+        found.push("`sessions`: only brokers connect to ZooKeeper; remove these test clients".to_owned());
+    }
+    found
+}

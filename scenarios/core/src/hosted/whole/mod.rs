@@ -1,0 +1,122 @@
+//! Scenarios that run on whole Kafka: its own servers, clients and tools, of any release from 2.8 on.
+//!
+//! [`host`] prepares a scenario, and [`check`](super::check) refuses what it cannot run. The rules are in `limits` for
+//! clusters and clients, and in `faults` for schedules. The generators ask the same rules.
+
+pub(crate) mod faults;
+mod limits;
+mod release;
+
+use std::collections::BTreeMap;
+
+use faultline_types::defect::Defect;
+use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
+
+use super::{code_of, support};
+use crate::Scenario;
+use crate::cluster::Kafka;
+use crate::extras::{kafka_code, set_kafka_code, whole_kafka};
+use crate::schedule::Schedule;
+
+/// The value of the key `kafka_code` that selects whole Kafka.
+pub(crate) const WORD: &str = "whole";
+/// The key of the jars' release.
+pub(crate) const RELEASE_KEY: &str = "kafka_release";
+/// The key of the properties that only whole Kafka reads.
+pub(crate) const PROPERTIES_KEY: &str = "kafka_properties";
+
+/// Properties by the name of a process within its cluster, such as `broker1`, `controller101` or `zk1`.
+pub type ProcessProperties = BTreeMap<String, BTreeMap<String, String>>;
+
+/// Makes every cluster of a scenario run on the jars of `release`, which have these hashes. Returns notes on what else
+/// had to change. A cluster without brokers cannot be marked.
+pub fn host(scenario: &mut Scenario, release: &str, jars: BTreeMap<String, String>) -> Vec<String> {
+    let was_hosted = is_whole(scenario) && code_of(scenario).is_some_and(|code| !code.jars.is_empty());
+    *scenario = scenario.in_each_cluster(|one| {
+        let kafka = &mut one.cluster.kafka;
+        let properties = whole_kafka(kafka).map(|whole| whole.properties.clone()).unwrap_or_default();
+        set_kafka_code(kafka, Some(code(jars.clone(), WholeKafka { release: release.to_owned(), properties })));
+    });
+    let mut notes = release::install(scenario, release);
+
+    let left_out = support::unsupported_kinds(scenario);
+    if !was_hosted && !left_out.is_empty() {
+        notes.push(format!("random faults leave out what whole Kafka cannot run: {}", left_out.join(", ")));
+    }
+    notes
+}
+
+/// Marks a cluster as whole, and replaces the properties that its servers get in addition to the modelled ones.
+pub fn set_properties(kafka: &mut Kafka, mut properties: ProcessProperties) {
+    properties.retain(|_, own| !own.is_empty());
+    let jars = kafka_code(kafka).map(|code| code.jars.clone()).unwrap_or_default();
+    let release = whole_kafka(kafka).map(|whole| whole.release.clone()).unwrap_or_default();
+    set_kafka_code(kafka, Some(code(jars, WholeKafka { release, properties })));
+}
+
+/// Returns whether a scenario runs on whole Kafka.
+pub fn is_whole(scenario: &Scenario) -> bool {
+    code_of(scenario).is_some_and(|code| code.whole.is_some())
+}
+
+/// Returns whether a scenario selects the adapters for Kafka 4.4, with `kafka_code=controllers`, `replication` or `both`.
+pub fn asks_for_adapters(scenario: &Scenario) -> bool {
+    code_of(scenario).is_some_and(|code| code.whole.is_none())
+}
+
+/// Returns the reasons for which whole Kafka of `release` would refuse a run, if it would. The scenario need not be
+/// hosted.
+pub fn refusal(scenario: &Scenario, schedule: &Schedule, release: &str) -> Option<String> {
+    let mut hosted = scenario.clone();
+    host(&mut hosted, release, BTreeMap::new());
+    super::check(&hosted, schedule).err()
+}
+
+/// Returns the enabled bugs of a hosted scenario that its Kafka and ZooKeeper releases do not have.
+pub fn absent_bugs(scenario: &Scenario) -> Vec<Defect> {
+    let mut absent = Vec::new();
+    for id in scenario.cluster_ids() {
+        for bug in release::absent_bugs(&scenario.seen_from(id).cluster) {
+            if !absent.contains(&bug) {
+                absent.push(bug);
+            }
+        }
+    }
+    absent
+}
+
+/// Disables the [`absent_bugs`] of a hosted scenario, and returns them.
+pub fn drop_absent_bugs(scenario: &mut Scenario) -> Vec<Defect> {
+    let absent = absent_bugs(scenario);
+    *scenario = scenario.in_each_cluster(|one| {
+        let cluster = &mut one.cluster;
+        for bug in release::absent_bugs(cluster) {
+            cluster.kafka.defects = cluster.kafka.defects.without(bug);
+            cluster.zookeeper.defects = cluster.zookeeper.defects.without(bug);
+        }
+    });
+    absent
+}
+
+/// Returns the mark of a whole cluster.
+pub(crate) const fn code(jars: BTreeMap<String, String>, whole: WholeKafka) -> KafkaCode {
+    KafkaCode { controllers: true, replication: true, jars, whole: Some(whole) }
+}
+
+/// Lists what whole Kafka cannot run. Each reason ends with what would be valid.
+pub(super) fn problems(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
+    let mut found = limits::of_scenario(scenario);
+    for timed in &schedule.faults {
+        if let Some(reason) = faults::of_fault(&timed.fault) {
+            found.push(format!("`{}`: {reason}", timed.fault.word()));
+        }
+    }
+    found.extend(support::of_chaos(scenario, faults::lacks_kind));
+    if found.is_empty() {
+        found = release::reader_errors(scenario, schedule);
+    }
+    support::distinct(found)
+}
+
+#[cfg(test)]
+mod tests;

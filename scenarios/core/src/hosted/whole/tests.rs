@@ -1,0 +1,144 @@
+use faultline_types::random::{Purpose, Random};
+
+use super::*;
+use crate::budget::{self, FaultBudget, IsrRisks};
+use crate::hosted::{KEY, check, on_models};
+use crate::swarm::mutate::{Material, mutate};
+use crate::swarm::{self, Configuration, Profile, SEEDS_PER_WORLD, Swarm};
+
+fn jars() -> BTreeMap<String, String> {
+    [("kafka-clients.jar".to_owned(), "0123".to_owned())].into()
+}
+
+fn hosted(name: &str, release: &str) -> Scenario {
+    let mut scenario = Scenario::library(name).unwrap();
+    host(&mut scenario, release, jars());
+    scenario
+}
+
+fn check_own(scenario: &Scenario) -> Result<(), String> {
+    check(scenario, &Schedule::draw(scenario, 0))
+}
+
+#[test]
+fn hosting_changes_the_release_once_and_keeps_the_settings() {
+    for (name, release, version) in [
+        ("stretch-cluster", "2.8.2", "2.8.2"),
+        ("wan-cut-one-controller", "3.9.7", "3.9.2"),
+        ("mirror-wan-cut", "3.9.1", "3.9.1"),
+        ("three-zones", "3.4.1", "3.6.0"),
+        ("three-zones", "5.0.0-SNAPSHOT", "4.4.0"),
+    ] {
+        let old = Scenario::library(name).unwrap();
+        let mut new = old.clone();
+        assert!(host(&mut new, release, jars()).concat().contains(&format!("runs as Kafka {release} instead of")));
+        for kafka in new.cluster_ids().map(|id| new.seen_from(id).cluster.kafka) {
+            assert_eq!((&*kafka.version, &*whole_kafka(&kafka).unwrap().release), (version, release));
+        }
+        assert_eq!(new.cluster.kafka.brokers[0].config.values(), old.cluster.kafka.brokers[0].config.values());
+        assert_eq!(check_own(&new), Ok(()));
+        assert!(new.round_trips() && !asks_for_adapters(&new), "{name} on {release}");
+
+        let modelled = on_models(&new);
+        assert!(code_of(&modelled).is_none() && modelled.cluster.kafka.version == version);
+
+        let mut again = new.clone();
+        assert_eq!(host(&mut again, release, jars()), [""; 0]);
+        assert_eq!(again, new);
+    }
+}
+
+#[test]
+fn properties_survive_hosting_and_settings() {
+    let own = BTreeMap::from([("compression.type".to_owned(), "lz4".to_owned()), ("a b".to_owned(), String::new())]);
+    let properties = ProcessProperties::from([("broker1".to_owned(), own)]);
+    let mut scenario = Scenario::library("three-zones").unwrap();
+    set_properties(&mut scenario.cluster.kafka, properties.clone());
+    host(&mut scenario, "4.1.2", jars());
+
+    let changed = scenario.with_settings(&[("min.insync.replicas", "1"), (KEY, WORD)]).unwrap();
+    assert_eq!(whole_kafka(&changed.cluster.kafka), Some(&WholeKafka { release: "4.1.2".to_owned(), properties }));
+    assert_eq!(changed.setting_values()[KEY], WORD);
+    assert!(asks_for_adapters(&scenario.with_setting(KEY, "both").unwrap()));
+}
+
+#[test]
+fn refusals_name_what_is_unsupported() {
+    for (name, release, problem) in [
+        ("stretch-cluster", "4.0.0", "no ZooKeeper mode"),
+        ("stretch-cluster", "2.7.2", "from 2.8 on"),
+        ("three-zones", "3.2.3", "use 3.3 or later"),
+        ("two-of-five-controllers-lost", "3.8.1", "no dynamic quorum"),
+        ("upgraded-quorum-without-volumes", "3.9.1", "4.1"),
+        ("zookeeper-to-kraft", "3.9.1", "the migration"),
+        ("observers-in-two-sites", "3.9.1", "placement constraints"),
+        ("upgrade-meets-zone-failure", "4.1.2", "`rolling-upgrade`"),
+    ] {
+        let scenario = Scenario::library(name).unwrap();
+        let message = refusal(&scenario, &Schedule::draw(&scenario, 0), release).unwrap_or_default();
+        assert!(message.contains(problem), "{name} on {release}: {message}");
+    }
+}
+
+#[test]
+fn a_bug_flag_is_refused_unless_the_release_has_the_bug() {
+    let mut scenario =
+        Scenario::parse("test", "base: stretch-cluster\ncluster: {kafka: {defects: [no-min-isr]}}").unwrap();
+    host(&mut scenario, "3.9.1", jars());
+    assert!(check_own(&scenario).unwrap_err().contains("no-min-isr"));
+    assert_eq!(drop_absent_bugs(&mut scenario), [Defect::NoMinIsr]);
+    assert_eq!(check_own(&scenario), Ok(()));
+}
+
+#[test]
+fn a_campaign_refuses_the_migration() {
+    let base = hosted("zookeeper-to-kraft", "3.9.1");
+    let swarm = Swarm { base, profile: Profile::Operations, configuration: Configuration::Varied };
+    assert!(swarm::hosted::check(&swarm).unwrap_err().contains("the migration"));
+}
+
+/// Checks one generated case, a mutation of it, and the incidents of a fault budget.
+fn check_case(swarm: &Swarm, seed: u64) {
+    let case = swarm.case(seed);
+    let scenario = &*case.scenario;
+    let context = format!("{}, {:?}, {:?}, seed {seed}", swarm.base.name, swarm.profile, swarm.configuration);
+    assert_eq!(code_of(scenario), code_of(&swarm.base), "{context}");
+
+    let material = Material { scenario, every_kind: &swarm.every_kind(scenario), moments: &[], other: None };
+    let mutated = mutate(&case.schedule, material, &mut Random::new(seed, Purpose::Schedule, 0));
+    let mut schedules = vec![case.schedule.clone(), mutated];
+    if swarm.configuration.is_generated() {
+        assert!(scenario.workload.records_per_second <= 20, "{context}");
+    } else {
+        let limit = FaultBudget { hosts: 1, ..FaultBudget::default() };
+        let incidents = budget::incidents(scenario, swarm.profile, limit, IsrRisks::default(), seed);
+        schedules.extend(incidents.into_iter().map(|incident| Schedule::new(incident.faults)));
+    }
+    for schedule in &schedules {
+        assert_eq!(check(scenario, schedule), Ok(()), "{context}");
+    }
+}
+
+#[test]
+fn generated_cases_of_every_profile_are_supported() {
+    for (name, release) in [
+        ("stretch-cluster", "2.8.2"),
+        ("stretch-cluster", "3.9.1"),
+        ("mirror-wan-cut", "3.9.1"),
+        ("three-zones", "3.5.2"),
+        ("three-zones", "4.1.2"),
+    ] {
+        let base = hosted(name, release);
+        for profile in Profile::ALL {
+            for (configuration, count) in
+                [(Configuration::Varied, 20), (Configuration::Drawn, 4), (Configuration::Kept, 4)]
+            {
+                let swarm = Swarm { base: base.clone(), profile, configuration };
+                assert_eq!(swarm::hosted::check(&swarm), Ok(()));
+                for number in 0..count {
+                    check_case(&swarm, (number + count * profile as u64) * SEEDS_PER_WORLD);
+                }
+            }
+        }
+    }
+}
