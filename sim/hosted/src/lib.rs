@@ -1,13 +1,16 @@
-//! Runs Kafka's own controller and replication inside a simulation (`--kafka-jars`).
+//! Runs Kafka's own code inside a simulation (`--kafka-jars`).
 //!
-//! Each hosted server is a *machine* in a JVM: a state machine like a model, which gets one input at a time with its
-//! host's clocks, and answers with effects. The harness in `java` turns Kafka's classes into such machines.
+//! [`whole`] runs the unmodified servers and clients of any release. The other modules are the *adapters*, which are
+//! frozen at Kafka 4.4 and run only its controller and replication. There, each hosted server is a *machine* in a JVM: a
+//! state machine like a model, which gets one input at a time with its host's clocks, and answers with effects. The
+//! harness in `java` turns Kafka's classes into such machines.
 
 mod controller;
 mod harness;
 mod jars;
 mod jvm;
 mod machine;
+mod maven;
 mod replicas;
 pub mod whole;
 pub mod wire;
@@ -22,12 +25,19 @@ use faultline_types::id::BrokerId;
 pub use self::jars::{Jars, RELEASE};
 use self::jvm::Pool;
 pub use self::machine::with_kafka_log;
+pub use self::maven::Fetching;
 
 /// The JVMs of this process. Dropping it ends them, and removes their files.
 #[derive(Debug)]
-pub struct Hosting(Arc<Pool>);
+pub struct Hosting(Jvms);
 
-/// Lets the runs of this process use the classes of `jars`, in up to `jobs` JVMs. It compiles the harness unless the
+#[derive(Debug)]
+enum Jvms {
+    Adapters(Arc<Pool>),
+    Whole(Arc<faultline_jvm::Pool>),
+}
+
+/// Lets the runs of this process use the adapters with `jars`, in up to `jobs` JVMs. It compiles the harness unless the
 /// user's cache has it.
 ///
 /// A run cannot continue without its JVM, and has no verdict then. So if a JVM dies or hangs, or the harness fails, all
@@ -39,10 +49,15 @@ pub fn install(jars: &Jars, jobs: usize, abort: fn(&anyhow::Error) -> !) -> Resu
     let pool = Arc::new(Pool::new(harness::prepare(jars)?, jobs, abort));
     let is_first = faultline_run::hosted::install(Box::new(Machines(Arc::clone(&pool))));
     ensure!(is_first, "one process can run only one set of Kafka's jars");
-    Ok(Hosting(pool))
+    Ok(Hosting(Jvms::Adapters(pool)))
 }
 
 impl Hosting {
+    /// Takes charge of the JVMs that [`whole::install`] has returned.
+    pub fn whole(pool: Arc<faultline_jvm::Pool>) -> Self {
+        Self(Jvms::Whole(pool))
+    }
+
     /// Returns the patches that no run so far has loaded, and so has not tested.
     ///
     /// # Errors
@@ -51,13 +66,19 @@ impl Hosting {
         if jars.patches.is_empty() {
             return Ok(Vec::new());
         }
-        Ok(jars.unused_patches(&self.0.loaded_classes()?))
+        match &self.0 {
+            Jvms::Adapters(pool) => Ok(jars.unused_patches(&pool.loaded_classes()?)),
+            Jvms::Whole(pool) => jars.unused_rewritten_patches(&pool.loaded_classes()?),
+        }
     }
 }
 
 impl Drop for Hosting {
     fn drop(&mut self) {
-        self.0.shut_down();
+        match &self.0 {
+            Jvms::Adapters(pool) => pool.shut_down(),
+            Jvms::Whole(pool) => pool.shut_down(),
+        }
     }
 }
 
