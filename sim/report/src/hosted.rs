@@ -6,6 +6,7 @@ use faultline_analysis::checks::checker::CheckResults;
 use faultline_analysis::checks::exception::Exception;
 use faultline_scenario::Scenario;
 use faultline_scenario::extras::kafka_code;
+pub use faultline_scenario::hosted::whole::is_whole;
 use faultline_scenario::not_simulated::first_few;
 use serde::Serialize;
 

@@ -33,7 +33,7 @@ use crate::{Exit, Failure, campaign as threads};
 #[derive(Debug, Args)]
 #[command(mut_arg("out", |out| out.required(true).help("Store the combined campaign in this directory")))]
 #[command(after_help = "The gates that the shards ran with apply, unless you pass others.")]
-#[command(arg = crate::options::kafka_jars::flag())]
+#[command(arg = crate::options::kafka_jars::flag(), arg = crate::options::kafka_jars::offline_flag())]
 pub struct MergeArgs {
     /// The `--out` directories of all shards of one `sim fuzz` or `sim survey` campaign, in any order.
     #[arg(value_name = "DIR", required = true)]
@@ -61,7 +61,7 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     faultline_run::guests::check(&base).map_err(Failure::Input)?;
     require_jars(&base).map_err(Failure::Input)?;
     // A merge runs failures again.
-    if kafka_code(&base.cluster.kafka).map(|code| &code.jars) != invocation.jars.given().map(|jars| &jars.hashes) {
+    if kafka_code(&base.cluster.kafka).map(|code| &code.jars) != invocation.jars.of(&base)?.map(|jars| &jars.hashes) {
         return Err(Failure::Input("--kafka-jars: the shards did not run on these jars".to_owned()));
     }
     invocation.jars.start(&base, &Schedule::default(), threads::threads(0))?;

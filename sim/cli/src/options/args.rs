@@ -180,7 +180,7 @@ pub struct RunArgs {
 
 /// Flags of a run.
 #[derive(Debug, Args)]
-#[command(arg = crate::options::kafka_jars::flag())]
+#[command(arg = crate::options::kafka_jars::flag(), args = crate::output::kafka_log::flags())]
 pub struct RunFlags {
     /// Seed for the fault schedule and all other randomness. Default: 0, or the first seed that reproduces the
     /// scenario's known bug.

@@ -4,21 +4,32 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use clap::{Arg, ArgAction, value_parser};
-use faultline_hosted::{Hosting, Jars, RELEASE};
-use faultline_report::hosted::{FLAG, GivenJars, flags, require_jars};
+use faultline_hosted::{Fetching, Hosting, Jars, RELEASE};
+use faultline_jvm::Tuning;
+use faultline_jvm::jdk::Jdk;
+use faultline_report::hosted::{FLAG, GivenJars, flags, is_whole, require_jars};
+use faultline_report::plan::Plan;
 use faultline_report::text::command::quoted;
 use faultline_scenario::schedule::Schedule;
-use faultline_scenario::{Scenario, hosted};
+use faultline_scenario::{Scenario, Seeds, hosted};
 use faultline_types::defect::Defect;
 
 use super::invocation::Invocation;
+use crate::output::kafka_log;
 use crate::{Exit, Failure, output};
 
 /// The option's id.
 pub(crate) const ID: &str = "kafka_jars";
 
+/// The section of `--help`.
+pub(crate) const HEADING: &str = "Kafka's own code";
+
 /// The default scenario with jars, since Kafka 4 has no ZooKeeper mode.
-const DEFAULT_SCENARIO: &str = "three-zones";
+const KRAFT_SCENARIO: &str = "three-zones";
+/// The default scenario before [`KRAFT_SINCE`].
+const ZOOKEEPER_SCENARIO: &str = "stretch-cluster";
+/// The first release whose KRaft mode is ready for production (KIP-833).
+const KRAFT_SINCE: (u32, u32) = (3, 3);
 
 /// Records per second on an imported cluster. Each record costs about a millisecond on Kafka's code.
 const ASSUMED_RATE: u32 = 20;
@@ -28,83 +39,156 @@ const MANY_RECORDS: u64 = 10_000;
 
 /// Returns the option, for which the released argument types have no field.
 pub(crate) fn flag() -> Arg {
-    let help = format!(
-        "Run Kafka's own controllers and replication instead of their models. DIR is the `libs` directory of Kafka \
-         {RELEASE}, a built checkout, or a directory of patched classes. Repeatable, with patches first. Needs a JDK"
-    );
-    let option = Arg::new(ID).long("kafka-jars").value_name("DIR").help(help).help_heading("Kafka's own code");
+    let help = "Run Kafka's own servers and clients instead of the models. JARS is a release from 2.8, such as 3.9.1, \
+                which Maven fetches once; or a `libs` directory, a built checkout, or a directory of patched classes. \
+                Repeatable, with patches first. Needs Linux and JDK 25";
+    let option = Arg::new(ID).long("kafka-jars").value_name("JARS").help(help).help_heading(HEADING);
     option.value_parser(value_parser!(PathBuf)).action(ArgAction::Append)
+}
+
+/// Returns `--offline` for the commands that read no cluster files.
+pub(crate) fn offline_flag() -> Arg {
+    let help = "Let Maven fetch nothing for --kafka-jars. A release that is not in the cache is then an error";
+    crate::input::render::offline_flag().help(help).help_heading(HEADING)
 }
 
 /// The jars of a command, if it was given any. Dropping this ends their JVMs.
 #[derive(Debug, Default)]
 pub(crate) struct KafkaJars {
     jars: Option<Jars>,
+    /// The same with MirrorMaker 2, once a scenario has needed it.
+    with_mirror_maker: OnceLock<Jars>,
+    is_offline: bool,
+    /// Whether the command runs many schedules.
+    is_campaign: bool,
     hosting: OnceLock<Hosting>,
 }
 
 impl KafkaJars {
-    /// Finds the jars, without starting Java.
+    /// Finds or fetches the jars, without starting Kafka.
     pub(crate) fn find(invocation: &Invocation) -> Result<Self, Failure> {
+        let mut found = Self::default();
         let paths = invocation.typed.values(ID);
         if paths.is_empty() {
-            return Ok(Self::default());
+            return Ok(found);
         }
         check_flags(invocation)?;
+        found.is_offline = invocation.is_offline;
+        found.is_campaign = ["fuzz", "shrink"].contains(&invocation.typed.subcommand());
 
-        let jars = Jars::find(&Vec::from_iter(paths.iter().map(PathBuf::from))).map_err(|error| bad_set_up(&error))?;
+        let values = Vec::from_iter(paths.iter().map(PathBuf::from));
+        let jars = Jars::find(&values, found.fetching()).map_err(|error| bad_set_up(&error))?;
         for entry in &jars.class_path {
             crate::input::disk::note_read_by_tool(entry);
         }
         faultline_record::writer::ledger::check()?;
         GivenJars { paths, version: jars.version.clone(), patches: jars.patches.clone() }.declare();
-        Ok(Self { jars: Some(jars), hosting: OnceLock::new() })
+        found.jars = Some(jars);
+        Ok(found)
     }
 
     pub(crate) fn given(&self) -> Option<&Jars> {
         self.jars.as_ref()
     }
 
+    /// Returns the jars that a scenario runs on, if there are any. They include MirrorMaker 2 only if it has mirrors.
+    pub(crate) fn of(&self, scenario: &Scenario) -> Result<Option<&Jars>, Failure> {
+        let Some(jars) = self.jars.as_ref().filter(|_| !scenario.mirrors.is_empty()) else { return Ok(self.given()) };
+        if self.with_mirror_maker.get().is_none() {
+            let all = jars.with_mirror_maker(self.fetching());
+            let all = all.map_err(|error| Failure::Input(format!("`{}` has mirrors: {error:#}", scenario.name)))?;
+            self.with_mirror_maker.get_or_init(|| all);
+        }
+        Ok(self.with_mirror_maker.get())
+    }
+
     /// Returns the scenario to run if the user names none.
     pub(crate) fn default_scenario(&self, of_models: &'static str) -> &'static str {
-        if self.jars.is_some() { DEFAULT_SCENARIO } else { of_models }
+        match &self.jars {
+            Some(jars) if jars.release() < KRAFT_SINCE => ZOOKEEPER_SCENARIO,
+            Some(_) => KRAFT_SCENARIO,
+            None => of_models,
+        }
     }
 
     /// Makes the scenario run on the jars, and notes on standard error what that changes. Without jars, it checks that
     /// the scenario needs none.
     pub(crate) fn host(&self, scenario: &mut Scenario) -> Result<(), Failure> {
+        // Generators leave out what cannot run, so any seed shows what is refused.
+        self.host_with(scenario, &|hosted| Plan::new(hosted.clone(), Seeds { start_up: 0, faults: 0 }).schedule)
+    }
+
+    /// Does the same for a scenario whose schedule `schedule_of` returns.
+    pub(crate) fn host_with(
+        &self,
+        scenario: &mut Scenario,
+        schedule_of: &dyn Fn(&Scenario) -> Schedule,
+    ) -> Result<(), Failure> {
         let Some(jars) = &self.jars else { return require_jars(scenario).map_err(Failure::Input) };
         if !scenario.cluster.has_kafka() {
             return Err(Failure::Input(format!("{FLAG}: {} has no Kafka cluster", scenario.name)));
         }
-        for note in hosted::host(scenario, jars.hashes.clone()) {
-            output::print_stderr(format_args!("note: {note}"));
+
+        let asks_for_adapters = hosted::whole::asks_for_adapters(scenario);
+        let notes = if asks_for_adapters && jars.fit_adapters() {
+            hosted::host(scenario, jars.hashes.clone())
+        } else if let Some(why) = reason_for_adapters(scenario, jars, schedule_of) {
+            note(&format!("the adapters, frozen at Kafka {RELEASE}, run in place of whole Kafka, because {why}"));
+            hosted::host(scenario, jars.hashes.clone())
+        } else {
+            if asks_for_adapters {
+                note(&format!("whole Kafka runs, because `kafka_code` chooses adapters that fit only Kafka {RELEASE}"));
+            }
+            let hashes = self.of(scenario)?.unwrap_or(jars).hashes.clone();
+            hosted::whole::host(scenario, &jars.version, hashes)
+        };
+        for text in &notes {
+            note(text);
         }
         Ok(())
     }
 
     /// Checks that Kafka's code supports a run, and then prepares for `jobs` JVMs. Without jars, it does nothing.
     pub(crate) fn start(&self, scenario: &Scenario, schedule: &Schedule, jobs: usize) -> Result<(), Failure> {
-        let Some(jars) = &self.jars else { return Ok(()) };
+        let Some(given) = &self.jars else { return Ok(()) };
         hosted::check(scenario, schedule).map_err(Failure::Input)?;
         if let Some(bug) = absent_bugs(scenario).first() {
-            let why = format!("Kafka {RELEASE} does not have it, and a bug flag cannot change Kafka's own code");
+            let release = if is_whole(scenario) { &given.version } else { RELEASE };
+            let why = format!("Kafka {release} does not have it, and a bug flag cannot change Kafka's own code");
             return Err(Failure::Input(format!("{FLAG} cannot be combined with the known bug {bug}: {why}")));
         }
-
-        if self.hosting.get().is_none() {
-            let rate = scenario.workload.records_per_second;
-            let seconds = (scenario.phases.warm_up + scenario.phases.faults).as_ms() / 1_000;
-            // A campaign has no schedule yet, and lightens its own load.
-            if u64::from(rate) * seconds > MANY_RECORDS && !schedule.faults.is_empty() {
-                output::print_stderr(format_args!(
-                    "note: {rate} records/s are slow on Kafka's code; a run with `--rate {ASSUMED_RATE}` is much faster"
-                ));
-            }
-            let hosting = faultline_hosted::install(jars, jobs, abort).map_err(|error| bad_set_up(&error))?;
-            self.hosting.get_or_init(|| hosting);
+        if self.hosting.get().is_some() {
+            return Ok(());
         }
+
+        let rate = scenario.workload.records_per_second;
+        let seconds = (scenario.phases.warm_up + scenario.phases.faults).as_ms() / 1_000;
+        // A campaign has no schedule yet, and lightens its own load.
+        if u64::from(rate) * seconds > MANY_RECORDS && !schedule.faults.is_empty() {
+            note(&format!(
+                "{rate} records/s are slow on Kafka's code; a run with `--rate {ASSUMED_RATE}` is much faster"
+            ));
+        }
+
+        let hosting = if is_whole(scenario) {
+            self.install_whole(self.of(scenario)?.unwrap_or(given), jobs)
+        } else {
+            faultline_hosted::install(given, jobs, abort)
+        };
+        let hosting = hosting.map_err(|error| bad_set_up(&error))?;
+        self.hosting.get_or_init(|| hosting);
         Ok(())
+    }
+
+    fn install_whole(&self, jars: &Jars, jobs: usize) -> anyhow::Result<Hosting> {
+        let jdk = find_jdk().map_err(|error| error.context(format!("{FLAG} cannot run Kafka {}", jars.version)))?;
+        jars.check_libraries()?;
+        let tuning = if self.is_campaign { Tuning::ManyRuns } else { Tuning::FewRuns };
+        Ok(Hosting::whole(faultline_hosted::whole::install(jars, &jdk, jobs, tuning, note, abort)?))
+    }
+
+    fn fetching(&self) -> Fetching {
+        Fetching { is_offline: self.is_offline, progress: note }
     }
 }
 
@@ -125,13 +209,40 @@ impl Drop for KafkaJars {
     }
 }
 
+/// Returns why whole Kafka cannot run a scenario that the adapters can, which ran it before there was whole Kafka.
+fn reason_for_adapters(
+    scenario: &Scenario,
+    jars: &Jars,
+    schedule_of: &dyn Fn(&Scenario) -> Schedule,
+) -> Option<String> {
+    if !jars.fit_adapters() || is_whole(scenario) {
+        return None;
+    }
+    if let Err(error) = find_jdk() {
+        return error.to_string().lines().next().map(str::to_owned);
+    }
+
+    let (mut whole, mut adapted) = (scenario.clone(), scenario.clone());
+    hosted::whole::host(&mut whole, &jars.version, jars.hashes.clone());
+    let refusal = hosted::check(&whole, &schedule_of(&whole)).err()?;
+    hosted::host(&mut adapted, jars.hashes.clone());
+    hosted::check(&adapted, &schedule_of(&adapted)).is_ok().then_some(refusal)
+}
+
+fn find_jdk() -> anyhow::Result<Jdk> {
+    anyhow::ensure!(cfg!(target_os = "linux"), "whole Kafka runs only on Linux");
+    Jdk::find()
+}
+
+fn note(text: &str) {
+    output::print_stderr(format_args!("note: {text}"));
+}
+
 /// Replaces an import's assumptions about the release and the load, if there are jars.
 pub(crate) fn revise_assumptions(scenario: &mut Scenario, remarks: &mut Vec<String>, invocation: &Invocation) {
-    if invocation.jars.given().is_none() {
-        return;
-    }
+    let Some((major, minor)) = invocation.jars.given().map(Jars::release) else { return };
     for remark in remarks.iter_mut().filter(|remark| remark.starts_with("assumed:") && remark.contains(" known bugs")) {
-        *remark = format!("assumed: Kafka {RELEASE}, as in the jars");
+        *remark = format!("assumed: Kafka {major}.{minor}, as in the jars");
     }
     let rate = &mut scenario.workload.records_per_second;
     if *rate > ASSUMED_RATE && !invocation.typed.has("rate") {
@@ -142,6 +253,9 @@ pub(crate) fn revise_assumptions(scenario: &mut Scenario, remarks: &mut Vec<Stri
 
 /// Returns the enabled bugs that the hosted release does not have.
 pub(crate) fn absent_bugs(scenario: &Scenario) -> Vec<Defect> {
+    if is_whole(scenario) {
+        return hosted::whole::absent_bugs(scenario);
+    }
     let mut kafka = scenario.cluster.kafka.clone();
     kafka.version = format!("{RELEASE}.0");
     let present = kafka.known_defects();
@@ -175,5 +289,8 @@ fn abort(error: &anyhow::Error) -> ! {
     output::print_stderr(format_args!(
         "error: {error:#}\nThere is no verdict: this is neither a pass nor a bug of Kafka."
     ));
+    if let Some(directory) = kafka_log::rescue() {
+        output::print_stderr(format_args!("Kafka's logs up to the error are in {directory}"));
+    }
     std::process::exit(Exit::Internal as i32)
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use faultline_analysis::timeline::many;
 use faultline_audit_core::advice::suggest;
 use faultline_bridge::observe::notes::PASSED;
-use faultline_hosted::{Jars, RELEASE, with_kafka_log};
+use faultline_hosted::{Jars, RELEASE};
 use faultline_record::record::{Checkpoint, Record};
 use faultline_report::plan::Plan;
 use faultline_report::recording::ReplayFile;
@@ -33,7 +33,7 @@ use crate::commands::run::print;
 use crate::options::args::Format;
 use crate::options::invocation::Invocation;
 use crate::options::kafka_jars::absent_bugs;
-use crate::output::kafka_log;
+use crate::output::kafka_log::KafkaLog;
 use crate::{Exit, Failure, output};
 
 /// Number of seeds to try. A fault that must hit the leader among three brokers misses in all of them 4 % of the time.
@@ -47,10 +47,10 @@ pub(super) fn report(
     invocation: &Invocation,
 ) -> Result<Option<Exit>, Failure> {
     let Some(plan) = prepare(file, 1, invocation)? else { return Ok(None) };
-    let mut trial = Trial::run(file, &plan, invocation, |_| false);
+    let mut trial = Trial::run(file, &plan, invocation, |_| false)?;
     let saved = trial.save(file);
     let path = saved.as_ref().ok().map(|saved| saved.path.as_str());
-    let log_file = path.and_then(|path| kafka_log::save(path.as_ref(), &trial.shown.log));
+    let log_file = trial.shown.log.save(path.map(Path::new));
     suggest(&plan.scenario, &mut trial.shown.report.result);
 
     let Attempt { plan, finished, report: RunReport { result, timeline, .. }, .. } = &trial.shown;
@@ -80,7 +80,7 @@ pub(super) fn report(
             write!(out, "{}", text::next(finished, &again, &page, Some(path)))?;
         }
         if let Some(log_file) = log_file {
-            write!(out, "{}", text::next_step("Kafka's log", &log_file))?;
+            write!(out, "{}", text::next_step(trial.shown.log.label(), &log_file))?;
         }
     }
     out.flush()?;
@@ -93,16 +93,16 @@ pub(super) fn report(
 /// not recur, another run replaces it and the result is false. The answer goes to standard error.
 pub(crate) fn replace(file: &mut ReplayFile, jobs: usize, invocation: &Invocation) -> Result<bool, Failure> {
     let Some(plan) = prepare(file, jobs, invocation)? else { return Ok(true) };
-    let trial = Trial::run(file, &plan, invocation, |attempt| attempt.is_exact);
+    let trial = Trial::run(file, &plan, invocation, |attempt| attempt.is_exact)?;
     *file = trial.save(file)?;
-    kafka_log::save(file.path.as_ref(), &trial.shown.log);
+    trial.shown.log.save(Some(file.path.as_ref()));
     output::print_stderr(format_args!("{}recorded in {}", trial.text(), file.path));
     Ok(trial.reproduced > 0 || trial.failure == PASSED)
 }
 
 /// Prepares the jars, if there are any. Returns the recorded run on them, unless they recorded it.
 fn prepare(file: &ReplayFile, jobs: usize, invocation: &Invocation) -> Result<Option<Plan>, Failure> {
-    let Some(jars) = invocation.jars.given() else { return Ok(None) };
+    let Some(jars) = invocation.jars.of(&file.record.scenario)? else { return Ok(None) };
     let mut plan = file.plan();
     if hosted::is_hosted(&plan.scenario) && differing_files(file, jars).is_empty() {
         invocation.jars.start(&plan.scenario, &plan.schedule, jobs)?;
@@ -115,15 +115,19 @@ fn prepare(file: &ReplayFile, jobs: usize, invocation: &Invocation) -> Result<Op
     let scenario = Arc::make_mut(&mut plan.scenario);
     // The schedule has been generated already.
     scenario.chaos = None;
-    invocation.jars.host(scenario)?;
+    invocation.jars.host_with(scenario, &|_| plan.schedule.clone())?;
     faultline_scenario::hosted::check(scenario, &plan.schedule).map_err(|why| {
         let remedy =
             "A replay file cannot be changed, but `sim shrink` without the jars writes a scenario file that can.";
         Failure::Input(format!("{}: {why}\n{remedy}", file.path))
     })?;
     for bug in absent_bugs(scenario) {
-        output::print_stderr(format_args!("note: the recording has the known bug {bug}, which Kafka {RELEASE} lacks"));
+        let release = if hosted::is_whole(scenario) { &jars.version } else { RELEASE };
+        output::print_stderr(format_args!("note: the recording has the known bug {bug}, which Kafka {release} lacks"));
         scenario.cluster.kafka.defects = scenario.cluster.kafka.defects.without(bug);
+    }
+    if hosted::is_whole(scenario) {
+        faultline_scenario::hosted::whole::drop_absent_bugs(scenario);
     }
     invocation.jars.start(scenario, &plan.schedule, jobs)?;
     Ok(Some(plan))
@@ -148,19 +152,25 @@ struct Trial {
 }
 
 impl Trial {
-    fn run(file: &ReplayFile, plan: &Plan, invocation: &Invocation, is_enough: fn(&Attempt) -> bool) -> Self {
+    fn run(
+        file: &ReplayFile,
+        plan: &Plan,
+        invocation: &Invocation,
+        is_enough: fn(&Attempt) -> bool,
+    ) -> Result<Self, Failure> {
         let id = file.record.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
         let expected = Expected { id: id.to_owned(), gates: file.gates };
         let effect = Effect::of(file);
-        let mut shown = Attempt::new(plan, &expected).compared_with(effect.as_ref());
+        let mut shown = Attempt::new(plan, &expected, invocation)?.compared_with(effect.as_ref());
         let mut tried = 1;
         let mut reproduced = u64::from(shown.answer == Answer::Reproduced);
 
         while tried < SEEDS && !is_enough(&shown) {
             // The warm-up decides which servers lead, so its seed varies too.
             let [start_up, faults] = [plan.seeds.start_up, plan.seeds.faults].map(|seed| seed.wrapping_add(tried));
-            let attempt = Attempt::new(&Plan { seeds: Seeds { start_up, faults }, ..plan.clone() }, &expected)
-                .compared_with(effect.as_ref());
+            let attempt =
+                Attempt::new(&Plan { seeds: Seeds { start_up, faults }, ..plan.clone() }, &expected, invocation)?
+                    .compared_with(effect.as_ref());
             tried += 1;
             reproduced += u64::from(attempt.answer == Answer::Reproduced);
             if attempt.rank() > shown.rank() {
@@ -168,8 +178,8 @@ impl Trial {
             }
         }
 
-        let differing = invocation.jars.given().map(|jars| differing_files(file, jars)).unwrap_or_default();
-        Self { failure: expected.id, differing, tried, reproduced, shown }
+        let differing = invocation.jars.of(&plan.scenario)?.map(|jars| differing_files(file, jars)).unwrap_or_default();
+        Ok(Self { failure: expected.id, differing, tried, reproduced, shown })
     }
 
     fn text(&self) -> String {
@@ -253,7 +263,7 @@ struct Attempt {
     finished: Finished,
     checkpoints: Vec<Checkpoint>,
     report: RunReport,
-    log: String,
+    log: KafkaLog,
     answer: Answer,
     evidence: String,
     /// Whether it has the recorded result, and no other failure before it.
@@ -263,24 +273,25 @@ struct Attempt {
 }
 
 impl Attempt {
-    fn new(plan: &Plan, expected: &Expected) -> Self {
-        let first = Self::finish(plan.begin(), plan, expected);
+    fn new(plan: &Plan, expected: &Expected, invocation: &Invocation) -> Result<Self, Failure> {
+        let first = Self::finish(&|| plan.begin(), plan, expected, KafkaLog::new(plan, invocation)?);
         // The loss of a server that threw could cause the recorded failure by itself, which would confirm nothing.
         if first.violation() == Some(EXCEPTION) && ![EXCEPTION, PASSED].contains(&expected.id.as_str()) {
             let evidence = format!("Kafka's code threw an exception first, so {} was not tested", expected.id);
-            return Self { answer: Answer::NotObservable, evidence, ..first };
+            return Ok(Self { answer: Answer::NotObservable, evidence, ..first });
         }
 
         // Another violation has stopped the run. Real hosts would continue, and might yet show the recorded one.
         if first.answer != Answer::Reproduced && first.finished.judgement.ended_early && expected.id != PASSED {
-            return Self::finish(plan.begin().beyond_violations(), plan, expected);
+            let log = KafkaLog::new(plan, invocation)?;
+            return Ok(Self::finish(&|| plan.begin().beyond_violations(), plan, expected, log));
         }
-        first
+        Ok(first)
     }
 
-    fn finish(run: Run, plan: &Plan, expected: &Expected) -> Self {
+    fn finish(begin: &dyn Fn() -> Run, plan: &Plan, expected: &Expected, mut log: KafkaLog) -> Self {
         let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
-        let ((mut finished, checkpoints), log) = with_kafka_log(|| print::finish(run, &mut reporter));
+        let (mut finished, checkpoints) = log.collect(|| print::finish(begin(), &mut reporter));
         let mut report = RunReport::new(reporter, &finished);
         report.result.apply(&expected.gates, &mut finished);
 

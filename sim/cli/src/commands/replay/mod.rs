@@ -12,7 +12,6 @@ use std::path::PathBuf;
 use clap::Args;
 use faultline_audit_core::advice::NoFiles;
 use faultline_campaigns::fuzz::case::Guarded;
-use faultline_hosted::with_kafka_log;
 use faultline_record::player::{self, Divergence, Verdict};
 use faultline_record::record::{Checkpoint, Outcome};
 use faultline_record::subject::Subject;
@@ -37,12 +36,14 @@ use super::run::print;
 use crate::input::replay_file;
 use crate::options::args::Format;
 use crate::options::invocation::Invocation;
-use crate::output::{kafka_log, reruns};
+use crate::output::kafka_log::{self, KafkaLog};
+use crate::output::reruns;
 use crate::{Exit, Failure, guests, output};
 
 /// Arguments of `sim replay`.
 #[derive(Debug, Args)]
-#[command(arg = crate::options::kafka_jars::flag())]
+#[command(arg = crate::options::kafka_jars::flag(), arg = crate::options::kafka_jars::offline_flag())]
+#[command(args = kafka_log::flags())]
 pub struct ReplayArgs {
     /// Replay file, written by `--record` or by a failing run.
     pub file: PathBuf,
@@ -90,8 +91,9 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
     }
     let budget = reruns::budget(Budget::QUICK)?;
     let subject = Guarded(Reporting { file: &file, last: RefCell::default() });
-    let (Ok(verdict), log) = with_kafka_log(|| player::replay(&file.record, &subject));
-    let log_file = kafka_log::save(&args.file, &log);
+    let mut log = KafkaLog::new(&file.plan(), invocation)?;
+    let Ok(verdict) = log.collect(|| player::replay(&file.record, &subject));
+    let log_file = log.save(Some(&args.file));
     let comparison = Comparison { file: &file, verdict };
     // There is no report if the run panicked.
     let mut report = subject.0.last.into_inner();
@@ -132,7 +134,7 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
             }
             write!(out, "{}{}", header(&file), result(&comparison, report.as_ref().map(|(_, report)| &report.result)))?;
             if let Some(log_file) = log_file {
-                writeln!(out, "Kafka's log     {log_file}")?;
+                writeln!(out, "{:<16}{log_file}", log.label())?;
             }
             if let Some((finished, report)) = &report {
                 write!(out, "{}", text::timeline(&report.timeline, finished.start))?;

@@ -2,12 +2,12 @@
 
 use std::io::Write;
 use std::ops::ControlFlow;
+use std::path::Path;
 
 use clap::Args;
 use faultline_audit_core::advice::{Origin, complete_in};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Tee;
-use faultline_hosted::with_kafka_log;
 use faultline_record::file;
 use faultline_record::record::Checkpoint;
 use faultline_report::json::{JsonLines, write_now, write_report};
@@ -30,8 +30,9 @@ use crate::options::args::{Format, RunFlags};
 use crate::options::invocation::Invocation;
 use crate::options::plan::Plan;
 use crate::options::repeat::RepeatCommand;
+use crate::output::kafka_log::KafkaLog;
 use crate::output::progress_line::ProgressLine;
-use crate::output::{advice, kafka_log, recording, reruns};
+use crate::output::{advice, recording, reruns};
 use crate::{Exit, Failure, guests};
 
 /// Output flags of a run.
@@ -84,7 +85,8 @@ pub(super) fn print_text(
 ) -> Result<Option<Ended>, Failure> {
     let budget = reruns::budget(Budget::QUICK)?;
     let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
-    let ((mut finished, checkpoints), log) = with_kafka_log(|| finish(begin(plan, flags), &mut reporter));
+    let mut log = KafkaLog::new(plan, invocation)?;
+    let (mut finished, checkpoints) = log.collect(|| finish(begin(plan, flags), &mut reporter));
     if let Some(difference) = difference(plan, flags, &finished) {
         let seeds = plan.seeds.flags();
         write!(out, "{difference}\nWhat next\n")?;
@@ -96,7 +98,7 @@ pub(super) fn print_text(
     let (exit, allowance) = enforce(plan, &mut finished, &mut report.result, gates);
     let kept = recording::keep(plan, flags.record.as_deref(), &replay_context(flags, gates), &finished, checkpoints);
     let file = kept.as_ref().ok().and_then(Option::as_deref);
-    let log_file = file.and_then(|file| kafka_log::save(file.as_ref(), &log));
+    let log_file = log.save(file.map(Path::new));
     let OutputFlags { quiet, laws: verbose, .. } = flags.output;
     let summary = Summary::new(plan, &finished, &report.timeline);
 
@@ -159,7 +161,7 @@ pub(super) fn print_text(
             write!(out, "{}", text::next_step("timeline", &again.with(&format!("{seeds} -v"))))?;
         }
         if let Some(log_file) = &log_file {
-            write!(out, "{}", text::next_step("Kafka's log", log_file))?;
+            write!(out, "{}", text::next_step(log.label(), log_file))?;
         }
         let is_clean = finished.outcome.violation.is_none();
         if is_clean && report.result.findings().iter().any(|effect| effect.status == Status::Degraded) {
@@ -192,7 +194,8 @@ pub(super) fn print_json(
     invocation: &Invocation,
 ) -> Result<Option<Ended>, Failure> {
     let budget = reruns::budget(Budget::QUICK)?;
-    let run = begin(plan, flags);
+    let mut log = KafkaLog::new(plan, invocation)?;
+    let run = log.collect(|| begin(plan, flags));
     let mut lines = JsonLines::new(out);
     lines.run(&plan.scenario, run.deployment(), plan.seeds, &plan.schedule, &advice::warnings(&plan.scenario));
     let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
@@ -201,7 +204,7 @@ pub(super) fn print_json(
             lines.observe(seen);
         }
     };
-    let ((mut finished, checkpoints), log) = with_kafka_log(|| finish(run, &mut Tee(&mut reporter, &mut print)));
+    let (mut finished, checkpoints) = log.collect(|| finish(run, &mut Tee(&mut reporter, &mut print)));
     if let Some(difference) = difference(plan, flags, &finished) {
         lines.not_reproducible(&finished, &difference, Exit::Internal as u8);
         lines.finish()?;
@@ -211,7 +214,7 @@ pub(super) fn print_json(
     let (exit, allowance) = enforce(plan, &mut finished, &mut report.result, gates);
     let kept = recording::keep(plan, flags.record.as_deref(), &replay_context(flags, gates), &finished, checkpoints);
     let file = kept.as_ref().ok().cloned().flatten();
-    let log_file = file.as_ref().and_then(|file| kafka_log::save(file.as_ref(), &log));
+    let log_file = log.save(file.as_deref().map(Path::new));
     let exit = exit.with_output_errors(kept.err());
     let result = &mut report.result;
     let summary = Summary::new(plan, &finished, &report.timeline).headline(result);

@@ -43,7 +43,7 @@ use crate::{Exit, Failure, campaign, guests, output};
 /// Arguments of `sim shrink`.
 #[derive(Debug, Args)]
 #[command(args = gate::of_one_run(), args = super::bridge::flags::<ShrinkOptions>())]
-#[command(arg = crate::options::kafka_jars::flag())]
+#[command(arg = crate::options::kafka_jars::flag(), arg = crate::options::kafka_jars::offline_flag())]
 pub struct ShrinkArgs {
     /// A replay file of a failing run.
     #[arg(required_unless_present = "scenario", conflicts_with = "scenario")]

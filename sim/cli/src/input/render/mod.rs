@@ -42,8 +42,8 @@ impl From<io::Error> for Error {
 
 /// Returns `--offline`, for which the released `ClusterArgs` has no field.
 pub(crate) fn offline_flag() -> Arg {
-    let help =
-        "Let Helm and Kustomize fetch nothing. A kustomization that needs remote files is then reported as unread";
+    let help = "Let Helm, Kustomize and Maven fetch nothing. A kustomization that needs remote files is then reported as \
+         unread";
     Arg::new(OFFLINE).long(OFFLINE).action(ArgAction::SetTrue).help(help)
 }
 
