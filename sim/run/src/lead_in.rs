@@ -2,9 +2,7 @@
 
 use std::collections::VecDeque;
 
-use faultline_cluster::kafka::client::ClientTimer;
-use faultline_cluster::kafka::{self, broker};
-use faultline_cluster::messages::Timer;
+use faultline_cluster::kafka::broker;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::deployment::ProcessKind;
@@ -13,6 +11,7 @@ use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::kafka::admin::AdminRequest;
 use faultline_types::time::{Instant, Span};
 
+use crate::inject::operator::admin::{self, Task};
 use crate::member::{Member, Members};
 use crate::sizes::MAX_COPY_TIME;
 
@@ -93,13 +92,7 @@ impl LeadIn {
     pub(crate) fn act(&mut self, sim: &mut Simulation<Node>, clusters: &mut Members) {
         while let Some((_, action)) = self.actions.pop_front_if(|(at, _)| *at <= sim.now()) {
             match action {
-                Action::Request(process, request) => {
-                    let Node::Admin(admin) = sim.process_mut(process) else {
-                        unreachable!("the deployment lists the admin client")
-                    };
-                    admin.submit(request);
-                    sim.signal(process, Timer::Kafka(kafka::Timer::Client(ClientTimer::Operator)));
-                }
+                Action::Request(process, request) => admin::submit(Task::Request(&request), process, sim),
                 Action::Stop(processes) => {
                     for process in processes {
                         sim.hold_down(process);

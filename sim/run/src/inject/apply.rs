@@ -74,7 +74,7 @@ impl Injector {
             }
             Fault::AddController { .. } | Fault::RemoveController { .. } | Fault::UpgradeKraftVersion => {
                 if let Some(controller) = scope.processes.first() {
-                    self.start_voter_request(index, *controller, sim);
+                    self.start_voter_request(index, *controller, cluster, sim);
                 }
                 Vec::new()
             }

@@ -31,6 +31,7 @@ use self::operator::Operator;
 use crate::deploy::awaits_operator;
 use crate::member::{Member, Members};
 use crate::supervisor::Supervisors;
+use crate::whole::{self, Order};
 use faultline_analysis::timeline::scope;
 
 /// Interval at which a restarting process is polled for its exit.
@@ -362,7 +363,11 @@ impl Injector {
             Undo::Disk(host, fault) => sim.clear_disk_fault(host, fault),
             Undo::Dir(process, dir) => sim.set_dir_failing(process, dir, false),
             Undo::OfflineDir(process) => {
-                if sim.is_up(process) && matches!(sim.process(process), Node::Broker(it) if it.has_offline_log_dir()) {
+                let has_offline_dir = match sim.process(process) {
+                    Node::Broker(broker) => broker.has_offline_log_dir(),
+                    _ => whole::status(sim, process).is_some_and(|status| status.has_offline_log_dir),
+                };
+                if sim.is_up(process) && has_offline_dir {
                     self.supervisors.expect_restart(process);
                     sim.terminate(process);
                 }
@@ -439,10 +444,14 @@ impl Injector {
     fn reconfigure(&self, sim: &mut Simulation<Node>, ensemble: &Ensemble, servers: &[ProcessId]) {
         for server in servers {
             sim.kill(*server);
-            sim.edit(*server, |node| {
-                let Node::ZooKeeper(server) = node else { unreachable!("the deployment lists ZooKeeper servers") };
-                server.set_ensemble(ensemble.clone());
-            });
+            if whole::status(sim, *server).is_some() {
+                whole::order(sim, *server, Order::Ensemble(ensemble.values().copied().collect()));
+            } else {
+                sim.edit(*server, |node| {
+                    let Node::ZooKeeper(server) = node else { unreachable!("the deployment lists ZooKeeper servers") };
+                    server.set_ensemble(ensemble.clone());
+                });
+            }
             if !self.holds.contains_key(&Hold::Down(*server)) {
                 sim.start(*server);
             }

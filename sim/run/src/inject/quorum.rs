@@ -16,6 +16,8 @@ use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
 use super::{Injector, Step};
+use crate::member::Member;
+use crate::whole::{self, Order, QuorumChange};
 
 /// `retry.backoff.ms` of the Kafka command-line tool.
 const POLL_INTERVAL: Span = Span::from_ms(100);
@@ -33,8 +35,24 @@ pub(super) struct VoterRequest {
 }
 
 impl Injector {
-    /// Starts the request by looking for the leader.
-    pub(super) fn start_voter_request(&mut self, index: usize, controller: ProcessId, sim: &Simulation<Node>) {
+    /// Starts the request by looking for the leader, or leaves it to Kafka's own admin client.
+    pub(super) fn start_voter_request(
+        &mut self,
+        index: usize,
+        controller: ProcessId,
+        cluster: &Member,
+        sim: &Simulation<Node>,
+    ) {
+        if whole::is_whole(&cluster.scenario) {
+            let change = match self.faults[index].fault {
+                Fault::AddController { .. } => QuorumChange::AddVoter,
+                Fault::RemoveController { .. } => QuorumChange::RemoveVoter,
+                _ => QuorumChange::UpgradeVersion,
+            };
+            let admin = cluster.deployment.admin().expect("a cluster with brokers has an admin client");
+            return whole::order(sim, admin, Order::ChangeQuorum(change, controller));
+        }
+
         self.voter_requests.insert(index, VoterRequest { controller, since: sim.now(), leader: None });
         self.steps.insert((sim.now(), Step::LooksAtQuorum(index)), ());
     }

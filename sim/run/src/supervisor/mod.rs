@@ -44,15 +44,10 @@ impl Supervisors {
                 }
                 let (launch, _) = kafka.broker(node).map_or(scenario.start_up, |_| scenario.broker_restart_time());
                 if let Some(spare) = deployment.replacement(node) {
-                    units.push(Unit::new(timers.clone(), launch, vec![spare], sim));
+                    units.push(Unit::new(timers.clone(), launch, None, Some(spare), sim));
                 }
                 let controller = deployment.controllers().find(|(id, _)| *id == node).map(|(_, process)| process);
-                units.push(Unit::new(
-                    timers,
-                    launch,
-                    controller.into_iter().chain(deployment.broker(node)).collect(),
-                    sim,
-                ));
+                units.push(Unit::new(timers, launch, controller, deployment.broker(node), sim));
             }
         }
         Self { next: units.first().map(|_| sim.now() + TICK), units }

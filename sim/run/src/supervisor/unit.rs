@@ -16,6 +16,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::prober::{Prober, Reply};
 use super::restarts::Restarts;
+use crate::whole;
 
 /// Number of failed starts after which a loop counts as endless, although a quicker start-up would have ended it.
 const UNLUCKY_STARTS: u32 = 10;
@@ -49,6 +50,7 @@ pub(super) struct Unit {
     pub(super) timers: Arc<Timers>,
     /// The node's controller, its broker, or both in this order.
     pub(super) processes: Vec<ProcessId>,
+    broker: Option<ProcessId>,
     pub(super) is_restart_wanted: bool,
     /// Whether it was stopped with a unit that it requires, and has not been started since.
     pub(super) is_left_down: bool,
@@ -73,9 +75,11 @@ impl Unit {
     pub(super) fn new(
         timers: Timers,
         shortest_launch: Span,
-        processes: Vec<ProcessId>,
+        controller: Option<ProcessId>,
+        broker: Option<ProcessId>,
         sim: &mut Simulation<Node>,
     ) -> Self {
+        let processes = Vec::from_iter(controller.into_iter().chain(broker));
         supervised::hand_over(sim, processes[0]);
         // The node counts as long started, so its initial delays are over.
         let mut probers = Vec::new();
@@ -89,6 +93,7 @@ impl Unit {
             timers: Arc::new(timers),
             state: if sim.is_up(processes[0]) { State::Running } else { State::Stopped },
             processes,
+            broker,
             is_restart_wanted: false,
             is_left_down: false,
             began: Instant::ZERO,
@@ -201,6 +206,7 @@ impl Unit {
         // The kernel accepts connections for a paused process.
         let listens = |process: ProcessId| match sim.process(process) {
             Node::Broker(broker) => broker.is_serving(),
+            _ if self.broker == Some(process) => is_kafka_serving(process, sim),
             _ => sim.is_up(process),
         };
         let succeeds = match check {
@@ -243,7 +249,7 @@ impl Unit {
     /// Sends SIGKILL at the end of a grace period.
     pub(super) fn kill_after(&self, grace: Span, sim: &mut Simulation<Node>) {
         // Only a broker has logs to close.
-        if sim.is_up(self.main()) && matches!(sim.process(self.main()), Node::Broker(_)) {
+        if sim.is_up(self.main()) && self.broker.is_some() {
             self.report(SupervisorEvent::GraceExpired { grace, stage: self.stage(sim) }, sim);
         }
         self.processes.iter().for_each(|process| sim.kill(*process));
@@ -308,11 +314,19 @@ impl Unit {
             _ if !sim.is_up(self.processes[0]) => Stage::Launching,
             _ if sim.is_paused(self.main()) => Stage::Paused,
             Node::Broker(it) => broker::stage(it).unwrap_or(Stage::Closing),
-            _ => Stage::Serving,
+            _ if self.broker.is_none() || is_kafka_serving(self.main(), sim) => Stage::Serving,
+            // Kafka's own broker is seen only from outside, where the other stages look like these two.
+            _ if self.has_served => Stage::Closing,
+            _ => Stage::Joining,
         }
     }
 
     fn report(&self, event: SupervisorEvent, sim: &mut Simulation<Node>) {
         sim.observe(self.main(), Observation::Supervisor { event: opaque::store_event(event) });
     }
+}
+
+/// Returns whether Kafka's own broker serves requests.
+fn is_kafka_serving(broker: ProcessId, sim: &Simulation<Node>) -> bool {
+    sim.is_up(broker) && whole::status(sim, broker).is_some_and(|status| status.is_serving)
 }

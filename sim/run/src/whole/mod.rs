@@ -27,7 +27,7 @@ use faultline_types::time::Instant;
 
 use self::driver::Attached;
 pub use self::driver::{Driver, Observers};
-pub use self::requests::{Order, Status};
+pub use self::requests::{Order, QuorumChange, Status};
 
 /// The programs of one run, whose threads run outside the engine. All times are true times.
 pub trait Programs: Debug + Send + Sync + RefUnwindSafe {

@@ -1,7 +1,7 @@
 //! The data that a run exchanges with Kafka's own programs, where it would read or change a model's state.
 
 use faultline_scenario::cluster::Kafka;
-use faultline_types::id::TopicPartition;
+use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
 
 /// The state of a process as an operator or a script could find it out.
@@ -11,7 +11,9 @@ pub struct Status {
     pub is_serving: bool,
     /// Whether a server's `ActiveControllerCount` is 1.
     pub is_active_controller: bool,
-    /// Whether a client still waits for the outcome of a write, a commit or a transaction.
+    /// Whether a broker's `OfflineLogDirectoryCount` is above 0.
+    pub has_offline_log_dir: bool,
+    /// Whether a client still waits for the outcome of a write or a transaction, or for the end of its final read.
     pub has_pending_writes: bool,
     /// The position of a consumer in each partition that it must read.
     pub positions: Vec<(TopicPartition, u64)>,
@@ -24,6 +26,27 @@ pub struct Status {
 pub enum Order {
     /// Makes the admin client send a request.
     Call(AdminRequest),
+    /// Makes the admin client delete the records below an offset, or without one below the high watermark.
+    DeleteRecords(Vec<TopicPartition>, Option<u64>),
+    /// Makes the admin client change the metadata quorum, and report the outcome as an observation of this controller.
+    ChangeQuorum(QuorumChange, ProcessId),
+    /// Makes a broker report its replicas' logs, which ends the history.
+    ReadLogs,
+    /// Sets whether a client's bootstrap DNS name resolves to another cluster.
+    Redirect(bool),
     /// Gives a server the properties of this cluster from its next start on.
     Configure(Box<Kafka>),
+    /// Gives a ZooKeeper server the `server.N` lines of only these servers from its next start on.
+    Ensemble(Vec<ProcessId>),
+}
+
+/// An operator's change of the metadata quorum (KIP-853).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QuorumChange {
+    /// `kafka-metadata-quorum.sh add-controller`.
+    AddVoter,
+    /// `kafka-metadata-quorum.sh remove-controller`.
+    RemoveVoter,
+    /// `kafka-features.sh upgrade --feature kraft.version=1`.
+    UpgradeVersion,
 }

@@ -4,7 +4,7 @@
 //! least the Raft epoch (KAFKA-20488).
 
 use faultline_cluster::kafka::broker::follows_kraft_controller;
-use faultline_cluster::kafka::client::{ShellCommand, submit_command};
+use faultline_cluster::kafka::client::ShellCommand;
 use faultline_cluster::kafka::kraft::server::{Controller, dual_write_offset};
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
@@ -19,6 +19,7 @@ use faultline_types::kafka::znode;
 use faultline_types::observation::StepOutcome;
 use faultline_types::time::Span;
 
+use super::admin::Task;
 use super::nodes::{NodeAction, Nodes};
 use super::{Abort, Action, Progress, RESULT_POLL, call};
 use crate::member::Member;
@@ -198,7 +199,7 @@ impl MigrationAction {
                 return Self::Shell { command, timeout }.proceed(progress, nodes, cluster, sim);
             }
             Self::Shell { command, timeout } => {
-                let response = call(|admin| submit_command(admin, command), progress, cluster, sim);
+                let response = call(Task::Shell(command), progress, cluster, sim);
                 (response == Some(AdminResponse::Done), timeout, "ZooKeeper has not responded")
             }
             Self::AwaitDualWrite { timeout } => {

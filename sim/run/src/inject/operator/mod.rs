@@ -3,6 +3,7 @@
 //! [`procedure`] expands a step into primitive [`Action`]s. Requests go through the cluster's admin client, so they
 //! meet the faults of the network. Processes are stopped and started directly, as by a supervisor on their host.
 
+pub(crate) mod admin;
 mod lanes;
 mod migration;
 mod nodes;
@@ -14,9 +15,7 @@ pub(crate) mod runbook;
 
 use std::collections::VecDeque;
 
-use faultline_cluster::kafka;
-use faultline_cluster::kafka::client::{API_TIMEOUT, AdminClient, ClientTimer, submit_deletion};
-use faultline_cluster::messages::Timer;
+use faultline_cluster::kafka::client::API_TIMEOUT;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::fault::Fault;
@@ -28,6 +27,7 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{Observation, StepOutcome};
 use faultline_types::time::{Instant, Span};
 
+use self::admin::Task;
 use self::lanes::{Lane, Lanes};
 use self::nodes::{NodeAction, Nodes};
 use self::procedure::{Detail, Memory, Then};
@@ -192,13 +192,13 @@ impl Injector {
             let mut next = Vec::new();
             match action {
                 Action::Call(request, then) => {
-                    let submit = |admin: &mut AdminClient| admin.submit(request.clone());
-                    let Some(response) = call(submit, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
+                    let task = Task::Request(request);
+                    let Some(response) = call(task, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
                     next = then.resume(response, &cluster.scenario, &mut operator.memory, detail)?;
                 }
                 Action::DeleteRecords(partitions, offset) => {
-                    let submit = |admin: &mut AdminClient| submit_deletion(admin, partitions, *offset);
-                    let Some(response) = call(submit, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
+                    let task = Task::DeleteRecords(partitions, *offset);
+                    let Some(response) = call(task, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
                     Then::Check.resume(response, &cluster.scenario, &mut operator.memory, detail)?;
                 }
                 &mut Action::Await { until, live, timeout } => {
@@ -207,7 +207,7 @@ impl Injector {
                     } else {
                         AdminRequest::Describe
                     };
-                    let response = call(|admin| admin.submit(request), progress, cluster, sim);
+                    let response = call(Task::Request(&request), progress, cluster, sim);
                     let unmet = response.as_ref().map(|it| plan::unmet(until, live, it, &cluster.scenario));
                     match unmet {
                         Some(None) => {}
@@ -264,29 +264,24 @@ impl Injector {
 
 /// Submits a request to the admin client, or looks for its result.
 fn call(
-    submit: impl FnOnce(&mut AdminClient),
+    task: Task<'_>,
     progress: &mut Progress,
     cluster: &Member,
     sim: &mut Simulation<Node>,
 ) -> Option<AdminResponse> {
     let now = sim.now();
     let process = cluster.deployment.admin().expect("a cluster with brokers has an admin client");
-    let Node::Admin(admin) = sim.process_mut(process) else { unreachable!("the deployment lists the admin client") };
     let Some(asked) = progress.asked else {
-        submit(admin);
-        sim.signal(process, Timer::Kafka(kafka::Timer::Client(ClientTimer::Operator)));
+        admin::submit(task, process, sim);
         progress.asked = Some(now);
         return None;
     };
     let is_hung = now >= asked + API_TIMEOUT + HUNG_TOOL;
-    let result = admin.result().cloned().or(is_hung.then_some(AdminResponse::Failed(ErrorCode::RequestTimedOut)));
+    let result = admin::result(process, sim).or(is_hung.then_some(AdminResponse::Failed(ErrorCode::RequestTimedOut)));
     if result.is_some() {
         progress.asked = None;
     } else {
-        // The signal is lost while the client is paused, and harmless once the call has started.
-        if admin.has_submitted() {
-            sim.signal(process, Timer::Kafka(kafka::Timer::Client(ClientTimer::Operator)));
-        }
+        admin::remind(process, sim);
     }
     result
 }

@@ -22,6 +22,7 @@ use super::Progress;
 use crate::deploy;
 use crate::inject::{Hold, Injector, Undo};
 use crate::member::Member;
+use crate::whole::{self, Order};
 
 /// `inter.broker.protocol.version`.
 pub(super) const PROTOCOL: &str = "inter.broker.protocol.version";
@@ -143,14 +144,9 @@ impl Nodes {
         ids.filter(|id| self.is_running(*id, scenario)).find(is_too_old)
     }
 
-    /// Returns whether a node passes a readiness check on its own host: a broker serves requests, and a controller has
-    /// joined the quorum.
+    /// Returns whether all processes of a node are [ready](is_ready).
     pub(super) fn is_ready(&self, node: BrokerId, cluster: &Member, sim: &Simulation<Node>) -> bool {
-        self.processes(node, cluster).into_iter().all(|process| match sim.process(process) {
-            Node::Broker(broker) => broker.is_serving(),
-            Node::Controller(controller) => sim.is_up(process) && controller.has_caught_up(),
-            _ => unreachable!("a node is a broker or a controller"),
-        })
+        self.processes(node, cluster).into_iter().all(|process| is_ready(process, sim))
     }
 
     fn kafka<'a>(&'a self, node: BrokerId, scenario: &'a Scenario) -> &'a Kafka {
@@ -180,7 +176,7 @@ impl Nodes {
                 Node::Controller(it) => {
                     it.install(deploy::controller_spec(scenario, &kafka, deployment, node), version);
                 }
-                _ => unreachable!("a node is a broker or a controller"),
+                _ => whole::order(sim, process, Order::Configure(Box::new(kafka.clone()))),
             }
         }
         self.installed.insert(node, kafka);
@@ -191,6 +187,16 @@ impl Nodes {
                 controller.set_quorum_version(lowest);
             }
         }
+    }
+}
+
+/// Returns whether a process passes a readiness check on its own host: a broker serves requests, and a controller has
+/// joined the quorum.
+pub(super) fn is_ready(process: ProcessId, sim: &Simulation<Node>) -> bool {
+    match sim.process(process) {
+        Node::Broker(broker) => broker.is_serving(),
+        Node::Controller(controller) => sim.is_up(process) && controller.has_caught_up(),
+        _ => sim.is_up(process) && whole::status(sim, process).expect("a node is a broker or a controller").is_serving,
     }
 }
 

@@ -11,7 +11,8 @@ use faultline_types::kafka::dynamic_config::overlay;
 use faultline_types::observation::StepOutcome;
 use faultline_types::time::Span;
 
-use super::nodes::Nodes;
+use super::admin::Task;
+use super::nodes::{self, Nodes};
 use super::{Abort, CONDITION_POLL, Progress, RESULT_POLL, call, plan};
 use crate::inject::{Injector, POLL_INTERVAL};
 use crate::member::Member;
@@ -63,7 +64,7 @@ impl Injector {
                     .map(|peer| format!("the StatefulSet does not restart node {node} while node {peer} is not ready"))
             }
             Until::SpareVoter => needed_voter(node, cluster, sim),
-            Until::SpareReplica => match call(|admin| admin.submit(AdminRequest::Describe), progress, cluster, sim) {
+            Until::SpareReplica => match call(Task::Request(&AdminRequest::Describe), progress, cluster, sim) {
                 Some(response) => needed_replica(node, &response, &cluster.scenario),
                 None => return Ok(Some(RESULT_POLL)),
             },
@@ -80,9 +81,9 @@ fn needed_voter(node: BrokerId, cluster: &Member, sim: &Simulation<Node>) -> Opt
     let initial = cluster.scenario.cluster.kafka.quorum.as_ref()?.initial.as_ref();
     let (mut voters, mut others) = (0usize, 0);
     for (id, process) in cluster.deployment.controllers().filter(|(id, _)| initial.is_none_or(|all| all.contains(id))) {
-        let has_caught_up = matches!(sim.process(process), Node::Controller(it) if it.has_caught_up());
+        let has_caught_up = nodes::is_ready(process, sim);
         voters += 1;
-        others += usize::from(id != node && has_caught_up && sim.is_up(process) && !sim.is_paused(process));
+        others += usize::from(id != node && has_caught_up && !sim.is_paused(process));
     }
     needs_voter(voters, others).then(|| format!("Strimzi does not restart node {node}, which the quorum needs"))
 }
