@@ -1,35 +1,168 @@
-//! The admin client of each cluster.
+//! The admin client of each cluster. It creates the scenario's topics, and then sends an operator's requests.
+//!
+//! `topics` defines the topics, `commands` and `reports` are the two directions of the Java program's console, and
+//! `quorum` has the changes of the metadata quorum.
 
-use anyhow::Result;
+mod commands;
+mod quorum;
+mod reports;
+mod topics;
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context as _, Result, bail};
+use faultline_bridge::observe::history::Saw;
+use faultline_cluster::kafka::Timer as KafkaTimer;
+use faultline_cluster::kafka::client::ClientTimer;
+use faultline_cluster::messages::Timer;
 use faultline_jvm::{Event, Program};
-use faultline_run::whole::Status;
-use faultline_scenario::deployment::Process;
+use faultline_run::whole::{Order, Status};
+use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_types::guest::Phase;
+use faultline_types::id::{ProcessId, Topic};
+use faultline_types::kafka::admin::AdminResponse;
+use serde_json::{Value, json};
 
+use self::quorum::Change;
+use self::reports::Report;
 use super::deployer::{Context, Part};
 use super::layout::Layout;
 
+const MAIN_CLASS: &str = "faultline.deployer.admin.Operator";
+
+/// The admin clients of all clusters.
 #[derive(Clone, Debug)]
-pub(super) struct Admins;
+pub(super) struct Admins(BTreeMap<ProcessId, Admin>);
+
+/// The state of one admin client, which outlasts its restarts.
+#[derive(Clone, Debug, Default)]
+struct Admin {
+    is_running: bool,
+    /// Whether a restart must leave the topics alone. Once an operator has acted, they may differ on purpose.
+    is_set_up: bool,
+    /// The number of the operator's last request. Responses to earlier ones are ignored.
+    last_request: u64,
+    /// That request, while it waits for the program's start.
+    unsent: Option<Value>,
+    response: Option<AdminResponse>,
+    /// The changes of the quorum by their number. One that has its outcome is `None`.
+    changes: Vec<Option<Change>>,
+}
 
 impl Admins {
-    pub(super) fn new(_: &Layout) -> Self {
-        Self
+    pub(super) fn new(layout: &Layout) -> Self {
+        let admins = layout.deployment.processes.iter().filter(|process| process.kind == ProcessKind::Admin);
+        Self(admins.map(|process| (process.id, Admin::default())).collect())
     }
 }
 
 impl Part for Admins {
-    fn program(&self, _: &Process, _: &Layout) -> Program {
-        Program { commands: vec![vec!["faultline.deployer.Idle".to_owned()]], ..Program::default() }
+    fn program(&self, process: &Process, layout: &Layout) -> Program {
+        let scenario = layout.scenario_of(process.cluster);
+        let mut missing = Vec::new();
+        if !self.0[&process.id].is_set_up {
+            missing = topics::initial(scenario, layout.deployment_of(process.cluster));
+        }
+
+        let config = json!({
+            "client": { "bootstrap.servers": layout.bootstrap(process.cluster), "client.id": "admin" },
+            "brokers": scenario.cluster.kafka.initial_brokers().count(),
+            "topics": Vec::from_iter(missing.iter().map(commands::topic)),
+        });
+        Program { commands: vec![vec![MAIN_CLASS.to_owned(), config.to_string()]], ..Program::default() }
     }
 
-    fn handle(&mut self, _: &Process, _: Event, _: &mut Context<'_>) -> Result<()> {
+    fn handle(&mut self, process: &Process, event: Event, context: &mut Context<'_>) -> Result<()> {
+        let admin = self.0.get_mut(&process.id).expect("each admin client has a state");
+        match event {
+            Event::Started => admin.on_start(process, context),
+            Event::Ended { status: Some(1) } => bail!("the admin program has failed; see its log"),
+            Event::Ended { .. } => admin.is_running = false,
+            Event::Paused | Event::Resumed => {}
+            Event::Line(line) => {
+                let report = serde_json::from_str(&line).with_context(|| format!("cannot read the report {line}"))?;
+                admin.on_report(report, process, context)?;
+            }
+            Event::Signal(Timer::Kafka(KafkaTimer::Client(ClientTimer::DeleteController))) => {
+                if let Some(command) = commands::delete_controller(process.cluster, context.layout) {
+                    context.send(process.id, command.to_string());
+                }
+            }
+            Event::Signal(signal) => bail!("an admin client cannot handle {signal:?}"),
+            Event::Order(order) => admin.on_order(order, process, context)?,
+        }
         Ok(())
     }
 
     fn enter_phase(&mut self, _: Phase, _: &mut Context<'_>) {}
 
-    fn status(&self, _: &Process) -> Status {
-        Status::default()
+    fn status(&self, process: &Process) -> Status {
+        Status { response: self.0[&process.id].response.clone(), ..Status::default() }
+    }
+}
+
+impl Admin {
+    fn on_start(&mut self, process: &Process, context: &mut Context<'_>) {
+        self.is_running = true;
+        self.send_request(process, context);
+
+        // Repeating a change of the quorum is harmless, because the leader refuses one that has been made.
+        for (id, change) in self.changes.iter().enumerate() {
+            if let Some(change) = change {
+                context.send(process.id, change.command(id, context.layout).to_string());
+            }
+        }
+    }
+
+    fn on_order(&mut self, order: Order, process: &Process, context: &mut Context<'_>) -> Result<()> {
+        let request = match order {
+            Order::Call(request) => {
+                let command = commands::request(&request, context.layout)?;
+                if !request.is_read_only() {
+                    self.is_set_up = true;
+                    context.record(process, Saw::Requested(request));
+                }
+                command
+            }
+            Order::DeleteRecords(partitions, offset) => commands::delete_records(&partitions, offset),
+            Order::ChangeQuorum(kind, controller) => {
+                let change = Change::new(kind, context.layout.process(controller))?;
+                context.send(process.id, change.command(self.changes.len(), context.layout).to_string());
+                self.changes.push(Some(change));
+                return Ok(());
+            }
+            other => bail!("an admin client cannot follow the order {other:?}"),
+        };
+
+        self.last_request += 1;
+        self.response = None;
+        self.unsent = Some(json!({ "tool": "request", "id": self.last_request, "request": request }));
+        self.send_request(process, context);
+        Ok(())
+    }
+
+    fn send_request(&mut self, process: &Process, context: &mut Context<'_>) {
+        if let Some(command) = self.unsent.take_if(|_| self.is_running) {
+            context.send(process.id, command.to_string());
+        }
+    }
+
+    fn on_report(&mut self, report: Report, process: &Process, context: &mut Context<'_>) -> Result<()> {
+        match report {
+            Report::Created => self.is_set_up = true,
+            Report::Rejected { topic, why } => {
+                let workload = &context.layout.scenario_of(process.cluster).workload;
+                let name = Topic::parse(&topic).map_or(topic, |topic| workload.topic_name(topic));
+                bail!("Kafka {} does not create the topic {name}: {why}", context.layout.release);
+            }
+            Report::Response { id, response } if id == self.last_request => self.response = Some(response.into()),
+            Report::Response { .. } => {}
+            Report::Quorum { id, outcome } => {
+                let change = self.changes.get_mut(id).and_then(Option::take).context("no such change is pending")?;
+                context.out.observe(change.controller, change.observation(&outcome, context.layout)?);
+            }
+            Report::Broken { why } => bail!("the admin program has failed: {why}"),
+        }
+        Ok(())
     }
 }
