@@ -116,7 +116,10 @@ impl Draft<'_> {
         // A second change of the topics could contradict the first, which a scenario file cannot express.
         let changes_topics = used.iter().any(|it| matches!(it, Procedure::AddPartitions | Procedure::Recreate))
             || self.scenario.faults.iter().any(|planned| planned.fault.operation().is_some());
+        let is_refused = |step| whole::is_whole(self.scenario) && whole::faults::of_operation(&step).is_some();
         match procedure {
+            Procedure::AddPartitions if is_refused(Operation::AddPartitions { topic: Topic(0), count: 1 }) => false,
+            Procedure::Recreate if is_refused(Operation::DeleteTopic { topic: Topic(0) }) => false,
             Procedure::Upgrade if code_of(self.scenario).is_some() => false,
             Procedure::Recreate if whole::asks_for_adapters(self.scenario) => false,
             Procedure::DeleteRecords if adapts_replication(kafka) => false,

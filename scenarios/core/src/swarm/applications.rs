@@ -141,6 +141,8 @@ impl Draft<'_> {
             abort_ppm: *self.random.pick(&[0, 100_000, 300_000, 500_000]),
             max_version: match self.kafka.transaction_version() {
                 TxnVersion::V1 => Transactions::default().max_version,
+                // Whole Kafka's clients use the cluster's version.
+                TxnVersion::V2 if whole_kafka(self.kafka).is_some() => TxnVersion::V2,
                 TxnVersion::V2 => *self.random.pick(&[TxnVersion::V1, TxnVersion::V2]),
             },
             ..Transactions::default()

@@ -2,6 +2,7 @@
 
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::kafka::start::StartState;
 use faultline_types::time::Span;
 use faultline_types::zk::config::ClientCnxnSocket;
 
@@ -12,6 +13,7 @@ use crate::hosted::whole::{self, ProcessProperties};
 use crate::hosted::{self, adapts_replication, code_of};
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
+use crate::start;
 
 /// Most records per second and cluster in a generated configuration of whole Kafka, steadily and in bursts. At 10
 /// records per second, a simulated minute costs about 1.5 CPU seconds.
@@ -20,6 +22,8 @@ const WHOLE_BURST_RATE: u32 = 100;
 /// Most partitions per topic in such a configuration, and most topics.
 const WHOLE_PARTITIONS: u16 = 10;
 const WHOLE_TOPICS: u16 = 3;
+/// Shortest pause between the writes of its ZooKeeper test clients.
+const WHOLE_SESSION_PAUSE: Span = Span::from_ms(500);
 /// Its longest fault phase. A fault can still outlast several session timeouts.
 const WHOLE_FAULT_PHASE: Span = Span::from_secs(120);
 
@@ -48,16 +52,19 @@ pub fn check(swarm: &Swarm) -> Result<(), String> {
 
 /// Brings a generated configuration within the limits of Kafka's own code, if it runs any.
 pub(super) fn fit(scenario: &mut Scenario) {
-    if whole::is_whole(scenario) {
+    if let Some(release) = whole::release_of(scenario).map(str::to_owned) {
         scenario.phases.faults = scenario.phases.faults.min(WHOLE_FAULT_PHASE);
-        *scenario = scenario.in_each_cluster(fit_whole);
+        *scenario = scenario.in_each_cluster(|one| fit_whole(one, &release));
+        for mirror in &mut scenario.mirrors {
+            whole::mirrors::fit(mirror, &release);
+        }
     } else if adapts_replication(&scenario.cluster.kafka) {
         fit_replication(scenario);
     }
 }
 
 /// Fits the settings and the load of the current cluster to whole Kafka of its release.
-fn fit_whole(scenario: &mut Scenario) {
+fn fit_whole(scenario: &mut Scenario, release: &str) {
     let kafka = &mut scenario.cluster.kafka;
     let newest = kafka.release().map(KafkaRelease::protocol);
     for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
@@ -67,9 +74,15 @@ fn fit_whole(scenario: &mut Scenario) {
         config.replica_fetch_wait_max_ms = config.replica_fetch_wait_max_ms.min(config.replica_lag_time_max_ms);
     }
     share_properties(scenario);
+    if let Some(state) = start::clear(scenario) {
+        start::set(scenario, StartState { partitions: Default::default(), ..state });
+    }
 
     let workload = &mut scenario.workload;
-    workload.sessions.clear();
+    whole::clients::drop_rebootstrap(workload, release);
+    for sessions in &mut workload.sessions {
+        sessions.config.pause = sessions.config.pause.max(WHOLE_SESSION_PAUSE);
+    }
     workload.records_per_second = workload.records_per_second.min(WHOLE_RATE);
     if let Some(bursts) = &mut workload.bursts {
         bursts.records_per_second = bursts.records_per_second.min(WHOLE_BURST_RATE);

@@ -13,7 +13,6 @@ const CACHED_READS: &str = "it affects only reads, which always come from the pa
 pub(super) fn of_fault(fault: &Fault) -> Option<String> {
     let reason = match fault {
         Fault::AuthFailed { .. } => "no event can be injected into ZooKeeper's client; use `pause` or `cut`",
-        Fault::Reconfigure { .. } => "ZooKeeper's servers keep their configuration throughout a run; use `partition`",
         Fault::DamageIndexes { .. } => "files cannot be damaged; use `host-crash`, after which logs are recovered too",
         Fault::FailDisk { dir: Some(_), .. } => "a host's log directories share one disk; remove `dir`",
         Fault::FailDisk { ops, .. } if !ops.write && !ops.sync => CACHED_READS,
@@ -48,6 +47,7 @@ pub(super) fn of_fault(fault: &Fault) -> Option<String> {
         | Fault::ClockDrift { .. }
         | Fault::ClockStrobe { .. }
         | Fault::DeleteController
+        | Fault::Reconfigure { .. }
         | Fault::FailOver { .. }
         | Fault::FailBack { .. }
         | Fault::Redirect { .. }
@@ -58,11 +58,15 @@ pub(super) fn of_fault(fault: &Fault) -> Option<String> {
     Some(reason.to_owned())
 }
 
-fn of_operation(operation: &Operation) -> Option<String> {
+/// Returns why a step is unsupported, if it is.
+pub(crate) fn of_operation(operation: &Operation) -> Option<String> {
     match operation {
         Operation::Migrate(_) => Some(format!("{ONE_RELEASE}; test each mode on its own, or use the models")),
         Operation::Roll(Roll { version: Some(_), .. }) | Operation::FinalizeUpgrade { .. } => {
             Some(format!("{ONE_RELEASE}; use `rolling-restart`"))
+        }
+        Operation::AddPartitions { .. } | Operation::CreateTopic { .. } | Operation::DeleteTopic { .. } => {
+            Some("the clients' histories are checked against a fixed set of partitions; remove the step".to_owned())
         }
         Operation::SetConfig { .. }
         | Operation::ElectLeaders { .. }
@@ -74,9 +78,6 @@ fn of_operation(operation: &Operation) -> Option<String> {
         | Operation::DecommissionBroker { .. }
         | Operation::RemoveBroker { .. }
         | Operation::ReplaceBroker { .. }
-        | Operation::AddPartitions { .. }
-        | Operation::CreateTopic { .. }
-        | Operation::DeleteTopic { .. }
         | Operation::DeleteRecords { .. }
         | Operation::Roll(_)
         | Operation::Wait { .. } => None,

@@ -1,13 +1,14 @@
-//! The clusters and clients that whole Kafka cannot run. Each reason ends with what would be valid.
+//! The clusters that whole Kafka cannot run. Each reason ends with what would be valid.
 
-use faultline_types::kafka::profile::ClientProfile;
-use faultline_types::options::OptionValue;
+use std::collections::BTreeMap;
+
+use faultline_types::kafka::start::PartitionStart;
 use faultline_types::zk::config::ClientCnxnSocket;
 
 use super::release::{self, line, modelled_version};
+use super::{clients, mirrors};
 use crate::cluster::Kafka;
 use crate::extras::whole_kafka;
-use crate::workload::Workload;
 use crate::{Scenario, placement, start};
 
 /// The oldest release line whose main classes and clients the deployer supports.
@@ -31,6 +32,13 @@ pub(super) fn of_scenario(scenario: &Scenario) -> Vec<String> {
         let prefix = if one.others.is_empty() { String::new() } else { format!("cluster `{}`, ", one.cluster_name) };
         found.extend(of_cluster(&one).into_iter().map(|problem| format!("{prefix}{problem}")));
     }
+
+    let release = super::release_of(scenario).unwrap_or_default();
+    for mirror in &scenario.mirrors {
+        let name = scenario.name_of_mirror(mirror);
+        let problems = mirrors::problems(scenario, mirror, release);
+        found.extend(problems.into_iter().map(|problem| format!("mirror `{name}`, {problem}")));
+    }
     found
 }
 
@@ -48,8 +56,15 @@ fn of_cluster(scenario: &Scenario) -> Vec<String> {
 
     // Until jars are given, there is no release to check.
     let mut found = if whole.release.is_empty() { Vec::new() } else { of_release(scenario, &whole.release) };
-    if start::is_stated(scenario) || start::has_sizes(scenario) {
-        found.push("a starting state: whole Kafka starts healthy and empty; replace `start` with faults".into());
+    if start::has_sizes(scenario) {
+        found.push("sizes and lags in `start`: real logs start empty; remove them, and raise the load instead".into());
+    }
+    if start::of(scenario).is_some_and(|state| state.partitions.values().flat_map(BTreeMap::values).any(is_unsettled)) {
+        found.push(
+            "leaders, ISRs or reassignments in `start`: Kafka creates a partition with all replicas in sync; use \
+             `start.stopped`, faults or steps"
+                .into(),
+        );
     }
     if placement::is_mentioned(scenario) {
         found.push("placement constraints and observers: Apache Kafka lacks them; use racks or an `assignment`".into());
@@ -60,8 +75,12 @@ fn of_cluster(scenario: &Scenario) -> Vec<String> {
     if kafka.brokers.iter().any(|broker| broker.config.zookeeper_client_cnxn_socket == ClientCnxnSocket::Netty) {
         found.push("`zookeeper.clientCnxnSocket`: Netty's sockets are not simulated; use the default".into());
     }
-    found.extend(of_clients(&scenario.workload));
+    found.extend(clients::problems(scenario, &whole.release));
     found
+}
+
+fn is_unsettled(state: &PartitionStart) -> bool {
+    state.leader.is_some() || state.isr.is_some() || !state.eligible.is_empty() || !state.moving_to.is_empty()
 }
 
 /// Lists what the cluster needs and the release lacks. [`release::reader_errors`] finds the rarer features.
@@ -114,17 +133,4 @@ fn of_mode(kafka: &Kafka, release: &str) -> Option<String> {
         ));
     }
     None
-}
-
-fn of_clients(workload: &Workload) -> Vec<String> {
-    let mut found = Vec::new();
-    let of_producers = workload.producers.iter().map(|entry| entry.config.client);
-    let of_consumers = workload.consumers.iter().map(|entry| entry.config.client);
-    for client in of_producers.chain(of_consumers).filter(|client| *client != ClientProfile::Java) {
-        found.push(format!("`client: {}`: the jars have only the Java clients; set `client=java`", client.show()));
-    }
-    if !workload.sessions.is_empty() {
-        found.push("`sessions`: only brokers connect to ZooKeeper; remove these test clients".to_owned());
-    }
-    found
 }

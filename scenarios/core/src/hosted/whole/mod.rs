@@ -1,10 +1,12 @@
 //! Scenarios that run on whole Kafka: its own servers, clients and tools, of any release from 2.8 on.
 //!
 //! [`host`] prepares a scenario, and [`check`](super::check) refuses what it cannot run. The rules are in `limits` for
-//! clusters and clients, and in `faults` for schedules. The generators ask the same rules.
+//! clusters, and in `clients`, `mirrors` and `faults`. The generators ask the same rules.
 
+pub(crate) mod clients;
 pub(crate) mod faults;
 mod limits;
+pub(crate) mod mirrors;
 mod release;
 
 use std::collections::BTreeMap;
@@ -38,12 +40,19 @@ pub fn host(scenario: &mut Scenario, release: &str, jars: BTreeMap<String, Strin
         set_kafka_code(kafka, Some(code(jars.clone(), WholeKafka { release: release.to_owned(), properties })));
     });
     let mut notes = release::install(scenario, release);
+    if was_hosted {
+        return notes;
+    }
 
+    for id in scenario.cluster_ids() {
+        notes.extend(clients::notes(&scenario.seen_from(id).workload));
+    }
+    notes.extend(scenario.mirrors.iter().flat_map(|mirror| mirrors::notes(mirror, release)));
     let left_out = support::unsupported_kinds(scenario);
-    if !was_hosted && !left_out.is_empty() {
+    if !left_out.is_empty() {
         notes.push(format!("random faults leave out what whole Kafka cannot run: {}", left_out.join(", ")));
     }
-    notes
+    support::distinct(notes)
 }
 
 /// Marks a cluster as whole, and replaces the properties that its servers get in addition to the modelled ones.
@@ -59,6 +68,11 @@ pub fn is_whole(scenario: &Scenario) -> bool {
     code_of(scenario).is_some_and(|code| code.whole.is_some())
 }
 
+/// Returns the release of a scenario that runs on whole Kafka. It is empty until the scenario is given jars.
+pub(crate) fn release_of(scenario: &Scenario) -> Option<&str> {
+    Some(&code_of(scenario)?.whole.as_ref()?.release)
+}
+
 /// Returns whether a scenario selects the adapters for Kafka 4.4, with `kafka_code=controllers`, `replication` or `both`.
 pub fn asks_for_adapters(scenario: &Scenario) -> bool {
     code_of(scenario).is_some_and(|code| code.whole.is_none())
@@ -67,6 +81,9 @@ pub fn asks_for_adapters(scenario: &Scenario) -> bool {
 /// Returns the reasons for which whole Kafka of `release` would refuse a run, if it would. The scenario need not be
 /// hosted.
 pub fn refusal(scenario: &Scenario, schedule: &Schedule, release: &str) -> Option<String> {
+    if !scenario.cluster.has_kafka() {
+        return Some(format!("`{}` has no Kafka cluster", scenario.name));
+    }
     let mut hosted = scenario.clone();
     host(&mut hosted, release, BTreeMap::new());
     super::check(&hosted, schedule).err()

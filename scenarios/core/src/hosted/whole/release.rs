@@ -4,6 +4,7 @@
 //! generators and the invariants take their rules. `WholeKafka::release` always has the true release.
 
 use faultline_types::defect::{Defect, Defects};
+use faultline_types::kafka::config::RecoveryStrategy;
 use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::kafka::release::KafkaRelease;
 use faultline_types::zk::release::ZooKeeperRelease;
@@ -19,6 +20,11 @@ const LAST_WITH_ZOOKEEPER: &str = "3.9";
 pub(super) fn line(release: &str) -> Option<(u32, u32)> {
     let mut numbers = release.split(['.', '-']).map(|number| number.parse().ok());
     Some((numbers.next()??, numbers.next()??))
+}
+
+/// Returns whether a release is known to be older than the line `first`.
+pub(super) fn is_before(release: &str, first: (u32, u32)) -> bool {
+    line(release).is_some_and(|line| line < first)
 }
 
 /// Returns the modelled version that is nearest to `release` in a cluster's mode.
@@ -41,6 +47,10 @@ pub(super) fn install(scenario: &mut Scenario, release: &str) -> Vec<String> {
     let changed = scenario.in_each_cluster(|one| {
         // A migration is refused, and its version has other bugs than either mode's.
         if one.cluster.has_kafka() && !one.cluster.kafka.migrates() {
+            // The default of a newer release is no setting of the user's.
+            if one.cluster.kafka.producer_defaults().metadata_recovery_strategy == RecoveryStrategy::Rebootstrap {
+                super::clients::drop_rebootstrap(&mut one.workload, release);
+            }
             notes.extend(install_in(&mut one.cluster, release));
         }
     });

@@ -72,12 +72,25 @@ fn refusals_name_what_is_unsupported() {
         ("upgraded-quorum-without-volumes", "3.9.1", "4.1"),
         ("zookeeper-to-kraft", "3.9.1", "the migration"),
         ("observers-in-two-sites", "3.9.1", "placement constraints"),
+        ("stop-with-a-replica-behind", "4.1.2", "sizes and lags"),
         ("upgrade-meets-zone-failure", "4.1.2", "`rolling-upgrade`"),
     ] {
         let scenario = Scenario::library(name).unwrap();
         let message = refusal(&scenario, &Schedule::draw(&scenario, 0), release).unwrap_or_default();
         assert!(message.contains(problem), "{name} on {release}: {message}");
     }
+}
+
+#[test]
+fn four_of_five_built_in_scenarios_are_supported() {
+    let mut refused = Vec::new();
+    let names = Vec::from_iter(crate::library::list().iter().map(|entry| entry.name));
+    for name in &names {
+        let scenario = Scenario::library(name).unwrap();
+        let release = if scenario.is_kraft() { "4.1.2" } else { "3.9.1" };
+        refused.extend(refusal(&scenario, &Schedule::draw(&scenario, 0), release));
+    }
+    assert!(refused.len() * 5 <= names.len(), "{}", refused.join("\n"));
 }
 
 #[test]
@@ -124,6 +137,7 @@ fn generated_cases_of_every_profile_are_supported() {
     for (name, release) in [
         ("stretch-cluster", "2.8.2"),
         ("stretch-cluster", "3.9.1"),
+        ("mirror-wan-cut", "2.8.2"),
         ("mirror-wan-cut", "3.9.1"),
         ("three-zones", "3.5.2"),
         ("three-zones", "4.1.2"),

@@ -1,0 +1,96 @@
+//! The mirrors that a release's dedicated MirrorMaker cannot run, and those that it only approximates.
+
+use faultline_types::kafka::cleanup::config::Ratio;
+use faultline_types::kafka::connect::{ConnectConfig, MirrorMode, SyncLocation, followers_can_reconfigure};
+use faultline_types::kafka::dynamic_config::overlay;
+
+use super::clients::producers;
+use super::release::is_before;
+use crate::Scenario;
+use crate::mirror::{Mirror, late_partitions, selector};
+
+/// The first release line with `IdentityReplicationPolicy` (KAFKA-9726) and `offset-syncs.topic.location` (KIP-716).
+const FIRST_WITH_IDENTITY_POLICY: (u32, u32) = (3, 0);
+/// The first release line in which dedicated workers have an internal REST API (KIP-710).
+const FIRST_WITH_INTERNAL_REST: (u32, u32) = (3, 5);
+
+/// Lists the problems of one mirror. Each reason ends with what would be valid.
+pub(super) fn problems(scenario: &Scenario, mirror: &Mirror, release: &str) -> Vec<&'static str> {
+    let config = &mirror.config.connect;
+    let mut found = Vec::new();
+    if config.deployment_auto_restart {
+        found.push("`deployment.auto.restart`: no operator restarts failed tasks; set it to `false`");
+    }
+    if !config.deployment_connectors_agree {
+        found.push("`deployment.connectors.agree`: both connectors get the same properties; set it to `true`");
+    }
+    if !late_partitions(scenario, mirror).is_empty() {
+        found.push("`deployment.new.topics`: all topics are created before the mirror starts; unset it");
+    }
+    if config.errors_tolerance != ConnectConfig::default().errors_tolerance {
+        found.push("`errors.tolerance`: a dropped record cannot be told from a lost one; set it to `none`");
+    }
+    if has_compacted_source(scenario, mirror) {
+        found.push(
+            "compaction or tombstones: a compacted record cannot be told from a lost one; use `cleanup.policy=delete` \
+             without tombstones, or exclude the topic",
+        );
+    }
+
+    if is_before(release, FIRST_WITH_IDENTITY_POLICY) {
+        if mirror.keeps_names() {
+            found.push("`IdentityReplicationPolicy`: the release lacks it; use 3.0 or later");
+        }
+        if config.offset_syncs_topic_location == SyncLocation::Target {
+            found.push("`offset-syncs.topic.location`: the release lacks it; use `source`, or 3.0 or later");
+        }
+    }
+    if lacks_internal_rest(mirror, release) {
+        found.push(
+            "workers that forward to their leader: the release cannot (KIP-710); use one worker, or 3.5 or later",
+        );
+    }
+    found
+}
+
+/// Returns notes on the ways in which a mirror runs differently than in the models.
+pub(super) fn notes(mirror: &Mirror, release: &str) -> Vec<String> {
+    let mut notes = Vec::new();
+    if mirror.config.connect.deployment_mode == MirrorMode::Connect {
+        notes.push("a dedicated MirrorMaker with its internal REST API runs in place of Kafka Connect".to_owned());
+    }
+    if let Some(version) = mirror.config.client_version.as_ref().filter(|version| *version != release) {
+        notes.push(format!("MirrorMaker runs as Kafka {release} instead of {version}, to match the jars"));
+    }
+    notes
+}
+
+/// Resets the generated settings of a mirror that [`problems`] would list.
+pub(crate) fn fit(mirror: &mut Mirror, release: &str) {
+    mirror.config.connect.deployment_auto_restart = false;
+    if is_before(release, FIRST_WITH_IDENTITY_POLICY) {
+        mirror.config.connect.offset_syncs_topic_location = SyncLocation::Source;
+    }
+    if lacks_internal_rest(mirror, release) {
+        let config = &mut mirror.config.connect;
+        (config.deployment_mode, config.internal_rest) = (MirrorMode::Dedicated, false);
+    }
+}
+
+fn lacks_internal_rest(mirror: &Mirror, release: &str) -> bool {
+    let needs_it = mirror.workers.len() > 1 && followers_can_reconfigure(&mirror.config.connect);
+    needs_it && is_before(release, FIRST_WITH_INTERNAL_REST)
+}
+
+fn has_compacted_source(scenario: &Scenario, mirror: &Mirror) -> bool {
+    let source = scenario.seen_from(mirror.from);
+    let (brokers, workload) = (&source.cluster.kafka.brokers, &source.workload);
+    let is_mirrored = selector(scenario, mirror);
+    for topic in workload.all_topics().filter(|topic| is_mirrored(&workload.topic_name(*topic))) {
+        let own = workload.spec(topic).map(|spec| spec.properties.clone()).unwrap_or_default();
+        if brokers.iter().any(|broker| overlay(&broker.config, &own).log_cleanup_policy.compacts) {
+            return true;
+        }
+    }
+    producers(workload).any(|config| config.record_tombstone_ratio != Ratio::ZERO)
+}
