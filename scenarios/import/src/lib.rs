@@ -69,6 +69,7 @@ pub use self::input::storage::{HEAD, Storage};
 pub use self::input::variants::variants;
 pub use self::kubernetes::helm::{ChartKeys, chart_keys};
 use self::properties::source::Source;
+pub use self::properties::unmodelled::keep_unmodelled_properties;
 pub use self::remarks::escape::escape_controls;
 use self::remarks::findings::{Findings, Note, NoteKind, Place};
 pub use self::remarks::summary::summary;

@@ -52,7 +52,12 @@ pub(super) fn before_kraft(mut sources: Vec<Source>, answers: &Answers, findings
 
 /// Whether a property applies only in KRaft mode.
 pub(crate) fn reads(key: &str) -> bool {
-    HANDLED_BY_IMPORTER.contains(&key) || QuorumConfig::table().iter().any(|option| option.name == key)
+    HANDLED_BY_IMPORTER.contains(&key) || is_modelled(key)
+}
+
+/// Whether a property applies only in KRaft mode, and is simulated.
+pub(crate) fn is_modelled(key: &str) -> bool {
+    QuorumConfig::table().iter().any(|option| option.name == key)
 }
 
 /// Whether the node is a broker, and whether it is a controller.
@@ -166,6 +171,7 @@ pub(crate) fn import(
     }
 
     supervisor::apply(&mut kafka, &files, &alone);
+    findings.evidence.unmodelled.add_nodes(&kafka, &files, &alone);
     assemble::check_replication(&files, answers, &mut findings);
     let cluster = Cluster { zookeeper: ZooKeeper::none(), kafka };
     findings.finish(placed.topology, cluster, answers)
@@ -185,7 +191,7 @@ fn broker(file: &BrokerFile, host: HostId) -> Broker {
 }
 
 /// Returns the node's id, if its file sets one.
-pub(super) fn given(node: &BrokerFile) -> Option<i32> {
+pub(crate) fn given(node: &BrokerFile) -> Option<i32> {
     if let Id::Given(id) = node.id { Some(id) } else { None }
 }
 

@@ -118,6 +118,9 @@ pub(crate) fn import(
         let zookeeper = &mut cluster.zookeeper;
         (zookeeper.version, zookeeper.defects) = (release.to_string(), release.defects());
     }
+    if let Some(source) = ensemble.first() {
+        findings.evidence.unmodelled.add_ensemble(&cluster.zookeeper, source);
+    }
     findings.finish(topology, cluster, answers)
 }
 
@@ -297,6 +300,7 @@ fn assemble(
     let brokers = files.iter().zip(&placed.brokers).map(broker).collect();
     let mut kafka = Kafka { version: FIXED.to_owned(), defects: Defects::NONE, brokers, quorum: None };
     supervisor::apply(&mut kafka, &files, &[]);
+    findings.evidence.unmodelled.add_nodes(&kafka, &files, &[]);
     check_replication(&files, answers, findings);
     let mut cluster = Cluster { zookeeper, kafka };
     supervisor::requires::resolve(&mut cluster);

@@ -549,6 +549,7 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     evidence.resize_with(clusters.len(), Evidence::default);
     topics.msk_clusters = evidence.iter().filter_map(|facts| Some(facts.msk.as_ref()?.identity.clone())).collect();
     let listeners = evidence.iter().map(|facts| facts.listeners.clone()).collect();
+    let unmodelled = evidence.iter().map(|facts| facts.unmodelled.clone()).collect();
     let mut censuses = Vec::new();
     let mut findings = Findings::default();
     let mut parts = Vec::new();
@@ -589,7 +590,14 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
         if clusters.len() == 1 {
             census.complete(&part);
             let remarks = [of_topics, topics.finish(), of_cluster].concat();
-            return Ok(Import { scenario: part, censuses: vec![census], remarks, listeners, notes: all_notes });
+            return Ok(Import {
+                scenario: part,
+                censuses: vec![census],
+                remarks,
+                listeners,
+                notes: all_notes,
+                unmodelled,
+            });
         }
 
         censuses.push(census);
@@ -637,7 +645,7 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     for (census, id) in censuses.iter_mut().zip(scenario.cluster_ids()) {
         census.complete(&scenario.seen_from(id));
     }
-    Ok(Import { scenario, censuses, remarks, listeners, notes: all_notes })
+    Ok(Import { scenario, censuses, remarks, listeners, notes: all_notes, unmodelled })
 }
 
 /// Marks the census of a cluster that only a mirror names, at `place`. One guess then covers all the others.

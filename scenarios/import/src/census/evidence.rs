@@ -12,6 +12,7 @@ use crate::kubernetes::scheduling::Basis;
 use crate::place::site_groups;
 use crate::properties::address::Endpoint;
 use crate::properties::brokers::{BrokerFile, Id};
+use crate::properties::unmodelled::Unmodelled;
 use crate::{Answers, Note, Place, Remark, Sites};
 
 /// A scenario with all that its input says beyond it.
@@ -27,12 +28,21 @@ pub struct Import {
     pub(crate) listeners: Vec<Vec<(BrokerId, Endpoint)>>,
     /// The notes on each cluster's files; empty if there are none.
     pub(crate) notes: Vec<Vec<Note>>,
+    /// The properties of each cluster's servers that the models ignore; empty if no files describe them.
+    pub(crate) unmodelled: Vec<Unmodelled>,
 }
 
 impl Import {
     /// Wraps a scenario and the census of each of its clusters.
     pub fn new(scenario: Scenario, censuses: Vec<Census>) -> Self {
-        Self { scenario, censuses, remarks: Vec::new(), listeners: Vec::new(), notes: Vec::new() }
+        Self {
+            scenario,
+            censuses,
+            remarks: Vec::new(),
+            listeners: Vec::new(),
+            notes: Vec::new(),
+            unmodelled: Vec::new(),
+        }
     }
 
     /// Returns the index of the first cluster that files describe. It gets the findings that name no cluster.
@@ -67,6 +77,7 @@ pub(crate) struct Evidence {
     /// Whether a broker's image or operator shows that it is Confluent Server.
     pub(crate) is_confluent_server: bool,
     pub(crate) listeners: Vec<(BrokerId, Endpoint)>,
+    pub(crate) unmodelled: Unmodelled,
     /// Whether the importer has numbered any broker itself.
     pub(crate) has_assumed_ids: bool,
     /// Whether the importer has added brokers that no file or flag asks for.

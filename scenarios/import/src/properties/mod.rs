@@ -7,6 +7,7 @@
 //! - [`script`] gets them from a script that is given in place of a property file.
 //! - [`brokers`], [`kraft_options`] and [`zoo_cfg`] turn sources into the models' configurations.
 //! - [`accepted`] translates values that only the real systems accept, and [`listeners`] validates listeners.
+//! - [`unmodelled`] collects the other properties, for runs on whole Kafka.
 //! - [`address`] parses hosts and ports, and [`release`] parses Kafka versions.
 
 pub(crate) mod accepted;
@@ -23,6 +24,7 @@ mod property_tests;
 pub(crate) mod release;
 pub(crate) mod script;
 pub(crate) mod source;
+pub(crate) mod unmodelled;
 pub(crate) mod zoo_cfg;
 
 use super::ImportError;

@@ -13,8 +13,8 @@ use std::fmt;
 use faultline_scenario::census::Unread;
 use faultline_scenario::cluster::FIXED;
 use faultline_scenario::limits::LIMIT_PREFIX;
-use faultline_scenario::placement;
 use faultline_scenario::units::show_span;
+use faultline_scenario::{NotSimulated, placement};
 
 use self::RemarkKind::{Detail, Notice};
 use super::{Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt, Note, NoteKind, escape_controls};
@@ -25,6 +25,8 @@ use crate::census::factor::CHANGE_FACTOR;
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
 /// Start of the remark that lists harmless unknown options.
 pub(super) const IGNORED: &str = "Ignored (not simulated): ";
+/// Start of a remark about an ignored setting that could change the result of a run.
+const NOT_SIMULATED: &str = "not simulated: ";
 /// Start of a remark about a field or a resource that the import does not reflect.
 pub(super) const NOT_IMPORTED: &str = "not imported: ";
 /// Start of a remark about a line that decides facts and could not be read.
@@ -88,6 +90,11 @@ impl Remark {
     pub fn of_guess(sentence: &str) -> Self {
         let mut rest = sentence.trim_end_matches('.').chars();
         Self::assumed(rest.next().map(|first| first.to_ascii_lowercase()).into_iter().chain(rest).collect())
+    }
+
+    /// Returns whether it reports that a property has no effect on runs.
+    pub(crate) fn calls_ignored(&self, setting: &NotSimulated) -> bool {
+        self.label == NOT_SIMULATED && self.text.starts_with(&setting.to_string())
     }
 
     fn at(self, file: &str, line: usize) -> Self {
@@ -275,7 +282,7 @@ fn likely_typos(not_modelled: &[NotModelled]) -> Vec<Remark> {
 
 fn not_simulated(all: &[NotSimulatedAt]) -> Vec<Remark> {
     let line = |(found, more): (&NotSimulatedAt, String)| {
-        Remark::new(Notice, "not simulated: ", format!("{}{more}", found.what)).at(&found.file, found.line)
+        Remark::new(Notice, NOT_SIMULATED, format!("{}{more}", found.what)).at(&found.file, found.line)
     };
     dedup_by_subject(all.iter(), |found| (&found.what.setting, &found.file)).map(line).collect()
 }

@@ -78,6 +78,7 @@ impl ClusterArgs {
         // The import has also read the files that these refer to.
         ledger::check()?;
         import.censuses.iter_mut().for_each(escape_sentences);
+        keep_properties_for_jars(&mut import, invocation);
         Ok(Some(import))
     }
 
@@ -87,6 +88,16 @@ impl ClusterArgs {
     /// There is no such scenario, or it cannot be read.
     pub(crate) fn base(&self) -> Result<Import, Failure> {
         input::with_census(self.onto.on.as_deref().unwrap_or(experiment::DEFAULT_CLUSTER))
+    }
+}
+
+/// Gives an import the user's properties that the models ignore, if it will run on whole Kafka.
+pub(super) fn keep_properties_for_jars(import: &mut Import, invocation: &Invocation) {
+    let selects_adapters = |pair: &String| {
+        pair.split_once('=').is_some_and(|(key, value)| key.trim().ends_with("kafka_code") && value.trim() != "whole")
+    };
+    if invocation.jars.given().is_some() && !invocation.typed.values("set").iter().any(selects_adapters) {
+        faultline_import::keep_unmodelled_properties(import);
     }
 }
 

@@ -5,6 +5,7 @@ use faultline_observer::describe::Description;
 use faultline_observer::import;
 
 use super::choose::under_faults_of;
+use super::files::keep_properties_for_jars;
 use super::{Chosen, ClusterArgs, Reassignment};
 use crate::Failure;
 use crate::input::Disk;
@@ -64,6 +65,8 @@ impl ClusterArgs {
     ) -> Result<Import, Failure> {
         let files = self.files(more, invocation)?;
         let import = |rest: &Sorted| import::cluster(live, name, rest, self.answers(), self.sites.is_some());
-        files.supervise_live(&Disk(invocation), &self.answers(), import).map_err(Failure::Input)
+        let mut import = files.supervise_live(&Disk(invocation), &self.answers(), import).map_err(Failure::Input)?;
+        keep_properties_for_jars(&mut import, invocation);
+        Ok(import)
     }
 }
