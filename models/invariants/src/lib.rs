@@ -59,12 +59,14 @@ pub use check_log::{Invariant, InvariantReport, Outcome, Permit, Unmet, Violatio
 pub use checker::InvariantChecker;
 pub use checker::liveness::{limit_sends, may_give_up_by, unmet_subjects, unwaived};
 pub use checker::permanent::{impair, restrict_bootstrap};
-pub use checker::{exclude_mirrored, set_preset, tolerate_forgotten_expansions};
+pub use checker::{assume_unseen_losses, exclude_mirrored, set_preset, tolerate_forgotten_expansions};
 pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind, TransactionsInfo};
 pub use coverage::Coverage;
 pub use family::Family;
 pub use format::moment;
-pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo, tolerate_errors, waive_catch_up};
+pub use mirrors::{
+    Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo, observe_only_logs, tolerate_errors, waive_catch_up,
+};
 pub use not_checked::NOT_CHECKED;
 pub use recovery::conditions::{Subject, UnmetSubject};
 pub use recovery::survivors::{Assessment, Damage, Impairment, Survivors};

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultline_analysis::checks::checker::{CheckResults, RunChecker, has_relapsed, mark_stopped};
 use faultline_analysis::checks::combined::{together, with_mirrors};
 use faultline_analysis::checks::mirrors::{MirrorRunChecker, MirrorVerdict};
+use faultline_analysis::checks::partial::{Corrections, WHOLE_KAFKA, mirror_checkers};
 use faultline_analysis::impact::bounds::FigureChecker;
 use faultline_analysis::timeline::per_cluster::PerCluster;
 use faultline_analysis::timeline::roles::Roles;
@@ -17,6 +18,8 @@ use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
+use crate::whole::is_whole;
+
 /// A cluster of a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Member {
@@ -26,6 +29,8 @@ pub(crate) struct Member {
     pub(crate) deployment: Arc<Deployment>,
     pub(crate) roles: Roles,
     pub(crate) run_checker: RunChecker,
+    /// `None` if everything is observed, as in a model.
+    corrections: Option<Corrections>,
     /// Known bugs that stay off in the versions that an operator installs.
     pub(crate) patched: Vec<Defect>,
 }
@@ -58,11 +63,24 @@ impl Members {
                 true => (scenario.clone(), deployment.clone()),
                 false => (Arc::new(scenario.seen_from(cluster)), Arc::new(deployment.seen_from(cluster))),
             };
-            let run_checker = RunChecker::new(&scenario, &deployment, start);
-            Member { scenario, deployment, roles: Roles::default(), run_checker, patched: Vec::new() }
+            let run_checker = match is_whole(&scenario) {
+                true => RunChecker::with_visibility(&scenario, &deployment, start, WHOLE_KAFKA),
+                false => RunChecker::new(&scenario, &deployment, start),
+            };
+            Member {
+                scenario,
+                deployment,
+                roles: Roles::default(),
+                run_checker,
+                corrections: None,
+                patched: Vec::new(),
+            }
         };
-        let mirrors = MirrorRunChecker::all(scenario, deployment, start);
-        let figures = FigureChecker::new(scenario, start);
+        let (mirrors, figures) = if is_whole(scenario) {
+            (mirror_checkers(scenario, deployment, start), FigureChecker::with_visibility(scenario, start, WHOLE_KAFKA))
+        } else {
+            (MirrorRunChecker::all(scenario, deployment, start), FigureChecker::new(scenario, start))
+        };
         Self { clusters: PerCluster::new(deployment, member), mirrors, figures, checks_enabled: true }
     }
 
@@ -78,7 +96,12 @@ impl Members {
     /// Registers `schedule` with the checkers. Observations alone show neither that a fault is permanent, nor its ports
     /// and rates.
     pub(crate) fn set_schedule(&mut self, schedule: &Schedule) {
-        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.set_schedule(schedule));
+        for member in self.clusters.all_mut() {
+            member.run_checker.set_schedule(schedule);
+            if is_whole(&member.scenario) {
+                member.corrections = Some(Corrections::new(&member.scenario, schedule, WHOLE_KAFKA));
+            }
+        }
         self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
         self.figures.iter_mut().for_each(|figures| figures.set_schedule(schedule));
     }
@@ -104,6 +127,11 @@ impl Members {
         let are_checked = self.checks_enabled;
         self.clusters.show(seen, |member, seen| member.observe(seen, are_checked));
         self.mirrors.iter_mut().for_each(|mirror| mirror.observe(seen));
+        self.measure(seen);
+    }
+
+    /// Passes an observation to the bounds on the verdict's figures, but not to the invariants.
+    pub(crate) fn measure(&mut self, seen: &Observed) {
         self.figures.iter_mut().for_each(|figures| figures.observe(seen));
     }
 }
@@ -201,8 +229,13 @@ impl Members {
     }
 
     fn combine(self, now: Instant, ended_early: bool) -> Verdicts {
-        let checker =
-            |member: Member| (member.scenario.cluster_name.clone(), member.run_checker.finish(now, ended_early));
+        let checker = |member: Member| {
+            let mut results = member.run_checker.finish(now, ended_early);
+            if let Some(corrections) = &member.corrections {
+                corrections.apply(&mut results);
+            }
+            (member.scenario.cluster_name.clone(), results)
+        };
         let mut clusters: Vec<_> = self.clusters.into_all().into_iter().map(checker).collect();
         // Only an unnamed cluster is reported alone. A named cluster belongs to a multi-cluster scenario, even if the
         // other clusters have been removed.

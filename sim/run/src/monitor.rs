@@ -141,6 +141,6 @@ fn ask(sim: &Simulation<Node>, monitor: HostId, broker: ProcessId) -> Option<boo
     match sim.process(broker) {
         Node::Broker(broker) => Some(broker.is_active_controller()),
         Node::Controller(controller) => Some(controller.is_active_controller()),
-        _ => None,
+        _ => crate::whole::status(sim, broker).map(|status| status.is_active_controller),
     }
 }

@@ -143,6 +143,13 @@ pub fn tolerate_forgotten_expansions(checker: &mut InvariantChecker) {
     std::sync::Arc::make_mut(&mut checker.seen.roster).tolerates_forgotten_expansions = true;
 }
 
+/// Declares that no replica's log is observed before the end of the run. A crash that loses unflushed data, or an unclean
+/// election, then counts as having lost all that it can, and only the partitions whose leader's log was read are compared
+/// with their acknowledgements.
+pub fn assume_unseen_losses(checker: &mut InvariantChecker) {
+    checker.seen.preconditions.assume_unseen_losses();
+}
+
 /// Declares the topics' placement constraints.
 pub fn set_preset(checker: &mut InvariantChecker, preset: faultline_types::kafka::start::Preset) {
     std::sync::Arc::make_mut(&mut checker.seen.roster).preset = preset;

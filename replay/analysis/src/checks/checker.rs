@@ -11,7 +11,7 @@ use faultline_scenario::cluster::Broker;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::expect::Gauge;
 use faultline_scenario::expect::impact::guest_checks;
-use faultline_scenario::extras::kafka_code;
+use faultline_scenario::extras::{kafka_code, whole_kafka};
 use faultline_scenario::guest::MetricCheck;
 use faultline_scenario::mirror::Mirror;
 use faultline_scenario::operation::Operation;
@@ -225,7 +225,13 @@ impl RunChecker {
             // A real cluster shares its internal topics with other applications, and they predate the run.
             config.partitions.retain(|info| !info.partition.topic.is_internal());
         }
+        let is_whole = whole_kafka(&scenario.cluster.kafka).is_some();
+        // Only a modelled server reports its commits.
+        config.zookeeper_probe &= !is_whole;
         let mut checker = InvariantChecker::new(config);
+        if is_whole {
+            faultline_invariants::assume_unseen_losses(&mut checker);
+        }
         faultline_invariants::set_preset(&mut checker, faultline_scenario::start::preset(scenario));
         if faultline_scenario::strict_isr::is_relaxed(&scenario.cluster.kafka) {
             faultline_invariants::tolerate_forgotten_expansions(&mut checker);

@@ -18,6 +18,7 @@ pub mod losses;
 mod mirror_damage;
 pub mod mirrors;
 mod pace;
+pub mod partial;
 mod permanent;
 pub mod recovery;
 mod send_window;

@@ -6,18 +6,17 @@ use std::hash::Hash;
 use faultline_analysis::checks::checker::{CheckResults, RunChecker};
 use faultline_analysis::checks::combined::{together, with_mirrors};
 use faultline_analysis::checks::mirrors::{MirrorRunChecker, MirrorVerdict};
+use faultline_analysis::checks::partial::{Corrections, mirror_checkers};
 use faultline_analysis::impact::bounds::FigureChecker;
 use faultline_analysis::timeline::per_cluster::PerCluster;
-use faultline_invariants::{Family, Invariant, Outcome, Unmet, Visibility};
+use faultline_invariants::{Invariant, Unmet, Visibility};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
-use faultline_scenario::expect::Expect;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
-use super::expectations::withdraw_unobserved;
 use super::gaps;
 use super::history::{Clock, Entry, Header, History, Phase, Saw};
 use super::translate::{Translated, Translator};
@@ -45,10 +44,7 @@ pub struct PhasedChecker {
 struct Cluster {
     name: String,
     checker: RunChecker,
-    /// Invariants about components that the cluster does not have.
-    absent: Vec<Invariant>,
-    expect: Expect,
-    visibility: Visibility,
+    corrections: Corrections,
 }
 
 /// Checks the history of a run on real hosts. Entries must arrive in time order.
@@ -98,17 +94,12 @@ impl PhasedChecker {
             let scenario = scenario.seen_from(id);
             let deployment = deployment.seen_from(id);
             let checker = RunChecker::with_visibility(&scenario, &deployment, start, visibility);
-            let absent = absent(&scenario);
-            Cluster { name: scenario.cluster_name, checker, absent, expect: scenario.expect, visibility }
+            let corrections = Corrections::new(&scenario, &Schedule::draw(&scenario, 0), visibility);
+            Cluster { name: scenario.cluster_name, checker, corrections }
         };
-        let mirrors = MirrorRunChecker::all(scenario, deployment, start).into_iter().zip(&scenario.mirrors);
-        let mirrors = mirrors.map(|(checker, mirror)| {
-            let producers = scenario.seen_from(mirror.from).workload.producers;
-            checker.without_workers(producers.iter().all(|producer| producer.config.enable_idempotence))
-        });
         Self {
             clusters: PerCluster::new(deployment, cluster),
-            mirrors: mirrors.collect(),
+            mirrors: mirror_checkers(scenario, deployment, start),
             figures: FigureChecker::with_visibility(scenario, start, visibility),
             start,
             phase: None,
@@ -206,14 +197,9 @@ impl PhasedChecker {
     pub fn verdict(self) -> Verdict {
         let now = self.now;
         let is_early = self.phase != Some(Phase::End);
-        let finish = |Cluster { name, checker, absent, expect, visibility }| {
+        let finish = |Cluster { name, checker, corrections }| {
             let mut results = checker.finish(now, is_early);
-            withdraw_unobserved(&mut results.expectations, &expect, visibility);
-            for report in &mut results.reports {
-                if matches!(report.outcome, Outcome::NotJudged(_)) && absent.contains(&report.law) {
-                    (report.outcome, report.judged) = (Outcome::NotExercised, 0);
-                }
-            }
+            corrections.apply(&mut results);
             (name, results)
         };
         let mut clusters: Vec<_> = self.clusters.into_all().into_iter().map(finish).collect();
@@ -234,22 +220,6 @@ impl PhasedChecker {
             fingerprint: 0,
         }
     }
-}
-
-/// Returns the invariants that do not apply to a cluster, so that they do not count as unchecked.
-fn absent(scenario: &Scenario) -> Vec<Invariant> {
-    let has_steps = Schedule::draw(scenario, 0).faults.iter().any(|timed| timed.fault.operation().is_some());
-    let is_kraft = scenario.cluster.kafka.is_kraft();
-    let applies = |invariant| match (Family::of(invariant), invariant) {
-        (Family::ZooKeeper, _) | (_, Invariant::ZkQuorum) => !is_kraft,
-        (Family::Quorum, _) => is_kraft,
-        (Family::Mirrors, _) => !scenario.mirrors.is_empty(),
-        (Family::Groups, _) => !scenario.workload.groups().is_empty(),
-        (Family::Transactions, _) | (_, Invariant::TxnResolved) => scenario.workload.has_transactions(),
-        (Family::Operations, _) | (_, Invariant::ReassignmentDone | Invariant::DeletionDone) => has_steps,
-        _ => true,
-    };
-    Invariant::ALL.iter().copied().filter(|invariant| !applies(*invariant)).collect()
 }
 
 impl HistoryChecker {

@@ -8,7 +8,6 @@ pub mod checker;
 pub mod conditions;
 pub mod duties;
 mod ensemble;
-mod expectations;
 mod format1;
 pub mod gaps;
 pub mod history;

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
-use faultline_types::id::{BrokerId, FaultId, ProcessId, TopicPartition, ValueId, Zxid};
+use faultline_types::id::{BrokerId, ClusterId, FaultId, ProcessId, TopicPartition, ValueId, Zxid};
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::kafka::znode::{self, ControllerZnode, PartitionStateZnode};
 use faultline_types::observation::{DownCause, Observation, Observed, ServedState};
@@ -19,7 +19,7 @@ use faultline_types::time::{Instant, Span};
 use faultline_types::zk::protocol::{Data, Path, Txn, TxnBody};
 
 use super::ensemble::Ensemble;
-use super::history::{Clock, Entry, Phase, Saw};
+use super::history::{Clock, Entry, Phase, RUN, Saw};
 use super::protocol::{Output, ProtocolTranslator};
 
 /// Placeholder for the broker that served a poll, since real consumers do not learn which replica served them.
@@ -63,7 +63,7 @@ pub struct Translator {
     controller: Option<(Zxid, BrokerId)>,
     controller_epoch: Option<(Zxid, i32)>,
     elected: Option<Elected>,
-    ensemble: Ensemble,
+    ensembles: BTreeMap<ClusterId, Ensemble>,
     /// Converts the entries of the built-in observer.
     protocol: Option<ProtocolTranslator>,
 }
@@ -81,7 +81,7 @@ impl Translator {
             controller: None,
             controller_epoch: None,
             elected: None,
-            ensemble: Ensemble::default(),
+            ensembles: deployment.processes.iter().map(|process| (process.cluster, Ensemble::default())).collect(),
             protocol: None,
         }
     }
@@ -112,7 +112,10 @@ impl Translator {
     fn translate_common(&mut self, at: Instant, process: ProcessId, entry: &Entry, out: &mut Translated) {
         let kind = self.deployment.process(process).map(|process| &process.kind);
         if entry.saw != Saw::Unreachable || matches!(kind, Some(ProcessKind::ZooKeeper { .. })) {
-            for (server, role) in self.ensemble.take(at, process, &entry.saw) {
+            let cluster = self.deployment.process(process).filter(|_| entry.of != RUN).map(|process| process.cluster);
+            let concerned = self.ensembles.iter_mut().filter(|(id, _)| cluster.is_none_or(|cluster| **id == cluster));
+            let changes = Vec::from_iter(concerned.flat_map(|(_, ensemble)| ensemble.take(at, process, &entry.saw)));
+            for (server, role) in changes {
                 self.see(at, server, role, out);
             }
         }
@@ -309,6 +312,16 @@ impl Translator {
             _ => return None,
         })
     }
+}
+
+/// Creates a translator that also converts the entries that come from Kafka's protocol.
+pub fn protocol_translator(
+    scenario: &Scenario,
+    deployment: &Deployment,
+    clock: Clock,
+    visibility: Visibility,
+) -> Translator {
+    Translator::new(deployment, clock).over_the_protocol(scenario, visibility)
 }
 
 fn same((leader, epoch, isr): &State, (other_leader, other_epoch, other_isr): &State) -> bool {

@@ -78,6 +78,8 @@ pub struct Run {
     next_phase_check: Instant,
     /// The smallest backlog of the consumers in the final read.
     least_unread: u64,
+    /// Whether whole Kafka's brokers have been asked for their final logs.
+    has_asked_for_logs: bool,
     /// Time of the next checkpoint.
     next_checkpoint: Instant,
     /// Whether every event due by now has run. False between two events of the same instant.
@@ -180,6 +182,7 @@ impl Observer for CheckingObserver<'_> {
 
 impl Observers for CheckingObserver<'_> {
     fn observe_for_reports(&mut self, seen: &Observed) {
+        self.clusters.measure(seen);
         self.watcher.observe(seen);
     }
 }
@@ -229,6 +232,7 @@ impl Run {
             first_end: None,
             meter: Meter::default(),
             least_unread: u64::MAX,
+            has_asked_for_logs: false,
         }
     }
 
@@ -524,6 +528,7 @@ impl Run {
                 Phase::Quiet if self.clusters.is_settled(self.now()) && !self.awaits_load() => {
                     self.begin_final_read(watcher);
                 }
+                Phase::LastRead { .. } if self.has_asked_for_logs => self.end(),
                 // A stuck client may show only when its session expires. It gets the rest of the recovery time.
                 Phase::LastRead { .. } if self.clusters.have_relapsed(self.now()) || self.awaits_load() => {
                     self.phase = Phase::LastRead { deadline: self.now() + FINAL_READ_TIMEOUT };
@@ -535,8 +540,11 @@ impl Run {
                         || self.has_read_all()
                             && !self.clusters.waits_since(deadline - FINAL_READ_TIMEOUT, self.now()) =>
                 {
-                    self.sim.end();
-                    self.phase = Phase::Over { early: false };
+                    if crate::whole::is_whole(&self.scenario) {
+                        self.ask_for_logs();
+                    } else {
+                        self.end();
+                    }
                 }
                 Phase::Quiet | Phase::LastRead { .. } => self.next_phase_check = self.now() + CHECKPOINT_INTERVAL,
                 Phase::Over { .. } => {}
@@ -544,6 +552,26 @@ impl Run {
             self.show(watcher);
         }
         !self.is_over()
+    }
+
+    fn end(&mut self) {
+        self.sim.end();
+        self.phase = Phase::Over { early: false };
+    }
+
+    /// Asks whole Kafka's brokers for the logs that a model reports as it writes them. A broker that a permanent fault
+    /// has stopped is left out, since its records no longer count.
+    fn ask_for_logs(&mut self) {
+        for process in &self.deployment.processes {
+            let is_broker = matches!(process.kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. });
+            let is_gone =
+                !self.sim.is_up(process.id) && self.clusters.of(process.cluster).run_checker.is_lost(process.id);
+            if is_broker && !is_gone {
+                crate::whole::order(&self.sim, process.id, crate::whole::Order::ReadLogs);
+            }
+        }
+        self.has_asked_for_logs = true;
+        self.next_phase_check = self.now() + CHECKPOINT_INTERVAL;
     }
 
     fn awaits_copy(&self) -> bool {
@@ -636,19 +664,21 @@ impl Run {
             Node::Producer(producer) => producer.is_drained(),
             Node::Consumer(consumer) => consumer.is_drained(),
             Node::Session(session) => session.is_idle(),
-            _ => true,
+            _ => crate::whole::status(&self.sim, p.id).is_none_or(|status| !status.has_pending_writes),
         })
     }
 
     /// Returns the number of acknowledged records that consumers have yet to read from their partitions.
     fn unread_records(&self) -> u64 {
         let of = |process: &Process| {
-            let Node::Consumer(consumer) = self.sim.process(process.id) else { return 0 };
             let checker = &self.clusters.of(process.cluster).run_checker;
-            let unread = |partition| {
-                checker.acknowledged_end(partition).saturating_sub(consumer.position(partition).unwrap_or(0))
-            };
-            consumer.readable_partitions().map(unread).sum()
+            let unread = |(partition, position)| checker.acknowledged_end(partition).saturating_sub(position);
+            if let Some(status) = crate::whole::status(&self.sim, process.id) {
+                return status.positions.into_iter().map(unread).sum();
+            }
+
+            let Node::Consumer(consumer) = self.sim.process(process.id) else { return 0 };
+            consumer.readable_partitions().map(|id| unread((id, consumer.position(id).unwrap_or(0)))).sum::<u64>()
         };
         self.survivors().map(of).sum()
     }

@@ -67,7 +67,10 @@ impl ProtocolTranslator {
                 let end = Observation::StepEnd { fault: FaultId(*fault), outcome: *outcome, detail: detail[..].into() };
                 out.seen.push((ProcessId(0), end));
             }
-            (Some(Process { id, kind: ProcessKind::Broker { .. }, .. }), Saw::Log { partition, leads_in, batches }) => {
+            (
+                Some(Process { id, kind: ProcessKind::Broker { .. } | ProcessKind::Replacement { .. }, .. }),
+                Saw::Log { partition, leads_in, batches },
+            ) => {
                 let log =
                     FinalLog { broker: *id, partition: partition.0, leads_in: *leads_in, batches: batches.clone() };
                 if let Some(logs) = &mut self.logs {

@@ -79,7 +79,11 @@ impl Store {
     pub(super) fn take(&mut self, process: &Process, saw: &Saw, out: &mut Output) {
         let id = process.id;
         self.controllers.take(id, saw, out);
-        match (&process.kind, saw) {
+        let kind = match process.kind {
+            ProcessKind::Replacement { broker } => &ProcessKind::Broker { broker },
+            ref kind => kind,
+        };
+        match (kind, saw) {
             (ProcessKind::Broker { broker }, Saw::Serves { brokers, controller, partitions }) => {
                 if !self.reads_log {
                     self.infer(id, *broker, brokers, *controller, partitions, out);
@@ -175,7 +179,9 @@ impl Store {
             return;
         }
         self.controllers.claim(process, epoch, out);
-        if self.epoch.is_none() {
+        if !self.reads_log {
+            self.on_batch(process, epoch, &[MetadataRecord::Leader(node.0)], out);
+        } else if self.epoch.is_none() {
             // The log is read from the start of the run on, when every broker was live.
             let live =
                 |(broker, _): (BrokerId, _)| MetadataRecord::Registered { broker: broker.0, epoch: 0, fenced: false };

@@ -1,35 +1,280 @@
 //! The brokers, controllers and ZooKeeper servers.
 
-use anyhow::Result;
-use faultline_jvm::{Event, Program};
-use faultline_run::whole::Status;
-use faultline_scenario::deployment::Process;
-use faultline_types::guest::Phase;
+mod claims;
+pub(super) mod files;
+mod final_logs;
+mod programs;
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use anyhow::{Context as _, Result, bail};
+use faultline_bridge::observe::history::Saw;
+use faultline_bridge::observe::names::Partition;
+use faultline_bridge::observe::state::PartitionState;
+use faultline_jvm::{Event, Program};
+use faultline_run::whole::{Order, Status};
+use faultline_scenario::cluster::Kafka;
+use faultline_scenario::deployment::{Process, ProcessKind};
+use faultline_types::guest::Phase;
+use faultline_types::id::{BrokerId, ClusterId, ProcessId, Zxid};
+use faultline_types::observation::{Observation, ZkRole};
+use serde::Deserialize;
+
+use self::claims::{Claims, Outcome};
+use self::files::Node;
+use self::final_logs::{FinalLogs, Replica};
 use super::deployer::{Context, Part};
 use super::layout::Layout;
 
+/// A line from a server's probes.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Report {
+    /// The storage is formatted, and the server's own main class begins.
+    Launched,
+    Rejected {
+        message: String,
+    },
+    ProbeFailed {
+        message: String,
+    },
+    Gauges(Gauges),
+    Role {
+        role: ZkRole,
+        zxid: Zxid,
+    },
+    Serves {
+        brokers: Vec<i32>,
+        partitions: Vec<PartitionState>,
+    },
+    LogStart {
+        partition: Partition,
+        offset: u64,
+    },
+    Log(Replica),
+    LogsRead,
+}
+
+/// The gauges of a broker or a KRaft controller.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+struct Gauges {
+    is_running: bool,
+    has_offline_log_dir: bool,
+    is_active: bool,
+    quorum_epoch: Option<i32>,
+    quorum_leader: Option<i32>,
+}
+
+/// The state of one server. A combined node is one server.
+#[derive(Clone, Debug, Default)]
+struct Server {
+    /// The cluster whose properties an operator has given it.
+    kafka: Option<Arc<Kafka>>,
+    /// Whether those apply from its next start on.
+    is_reconfigured: bool,
+    /// The members of its ensemble, if an operator has changed them.
+    ensemble: Option<Vec<ProcessId>>,
+    was_launched: bool,
+    is_launched: bool,
+    is_paused: bool,
+    gauges: Gauges,
+    /// The last report of its role as a controller.
+    role: Option<Saw>,
+}
+
 #[derive(Clone, Debug)]
-pub(super) struct Servers;
+pub(super) struct Servers {
+    servers: BTreeMap<ProcessId, Server>,
+    /// The broker of each combined node, by its controller.
+    combined: BTreeMap<ProcessId, ProcessId>,
+    claims: BTreeMap<ClusterId, Claims>,
+    logs: FinalLogs,
+}
 
 impl Servers {
-    pub(super) fn new(_: &Layout) -> Self {
-        Self
+    pub(super) fn new(layout: &Layout) -> Self {
+        let combined = layout.deployment.combined().map(|(broker, controller)| (controller, broker)).collect();
+        Self { servers: BTreeMap::new(), combined, claims: BTreeMap::new(), logs: FinalLogs::default() }
+    }
+
+    fn server(&mut self, process: &Process) -> &mut Server {
+        self.servers.entry(process.id).or_default()
+    }
+
+    fn on_report(&mut self, process: &Process, report: Report, context: &mut Context<'_>) -> Result<()> {
+        let server = self.server(process);
+        match report {
+            Report::Launched => (server.was_launched, server.is_launched) = (true, true),
+            // After an operator's change, a server that does not start is a result.
+            Report::Rejected { .. } if server.was_launched || server.kafka.is_some() => {}
+            Report::Rejected { message } => {
+                bail!("Kafka {} rejects the configuration: {message}", context.layout.release)
+            }
+            Report::ProbeFailed { message } => bail!("a probe of the server failed: {message}"),
+            Report::Gauges(gauges) => {
+                server.gauges = gauges;
+                self.on_gauges(process, gauges, context);
+            }
+            Report::Role { role, zxid } => {
+                server.gauges.is_running = role != ZkRole::Looking;
+                context.record(process, Saw::Role { role, zxid });
+            }
+            // The gauge shows the controller, so the one in the response is not needed.
+            Report::Serves { brokers, partitions } => {
+                context.record(process, Saw::Serves { brokers, controller: None, partitions });
+            }
+            Report::LogStart { partition, offset } => {
+                context.out.observe(process.id, Observation::LogStart { partition: partition.0, log_start: offset });
+            }
+            Report::Log(replica) => self.logs.add(process.cluster, process.id, replica),
+            Report::LogsRead => self.logs.on_answered(process.id, context),
+        }
+        Ok(())
+    }
+
+    fn on_gauges(&mut self, process: &Process, gauges: Gauges, context: &mut Context<'_>) {
+        let Some((controller, node)) = controller_of(process, context.layout) else { return };
+        let (is_active, saw) = if context.layout.process(controller).kind == (ProcessKind::Controller { node }) {
+            let (epoch, leader) = (gauges.quorum_epoch.unwrap_or(0), gauges.quorum_leader);
+            // The controller learns a moment after its Raft client that it has been deposed.
+            let is_active = gauges.is_active && leader == Some(node.0);
+            (is_active, Saw::Quorum { epoch, leader, leads_to: is_active.then_some(0) })
+        } else {
+            (gauges.is_active, Saw::Controller { active: gauges.is_active })
+        };
+
+        let outcome = self.claims.entry(process.cluster).or_default().on_report(controller, is_active, saw);
+        self.apply(outcome, context);
+    }
+
+    fn on_stopped(&mut self, process: &Process, context: &mut Context<'_>) {
+        if let Some((controller, _)) = controller_of(process, context.layout) {
+            let outcome = self.claims.entry(process.cluster).or_default().on_stopped(controller);
+            self.apply(outcome, context);
+        }
+        self.logs.on_answered(process.id, context);
+    }
+
+    fn apply(&mut self, outcome: Outcome, context: &mut Context<'_>) {
+        for (controller, saw) in outcome.entries {
+            let server = self.servers.entry(*self.combined.get(&controller).unwrap_or(&controller)).or_default();
+            if server.role.replace(saw.clone()).as_ref() != Some(&saw) {
+                context.record(context.layout.process(controller), saw);
+            }
+        }
+        outcome.to_ask.into_iter().for_each(|rival| context.send(rival, "gauges".to_owned()));
+    }
+
+    fn on_order(&mut self, process: &Process, order: Order, context: &mut Context<'_>) -> Result<()> {
+        let server = self.server(process);
+        match order {
+            Order::Configure(kafka) => (server.kafka, server.is_reconfigured) = (Some(Arc::from(kafka)), true),
+            Order::Ensemble(members) => server.ensemble = Some(members),
+            Order::ReadLogs => {
+                let can_answer = server.is_launched && !server.is_paused;
+                self.logs.expect(process.id, can_answer);
+                context.history.close();
+                if can_answer {
+                    context.send(process.id, "logs".to_owned());
+                }
+            }
+            order => bail!("a server cannot follow the order {order:?}"),
+        }
+        Ok(())
+    }
+
+    fn on_started(&mut self, process: &Process, context: &mut Context<'_>) {
+        let server = self.server(process);
+        if std::mem::take(&mut server.is_reconfigured)
+            && let Some((kafka, id)) = server.kafka.as_deref().zip(node_id(process))
+        {
+            let config = Arc::new(Node { id, process, kafka, layout: context.layout }.config());
+            context.out.observe(process.id, Observation::Reconfigured { version: kafka.version[..].into(), config });
+        }
     }
 }
 
 impl Part for Servers {
-    fn program(&self, _: &Process, _: &Layout) -> Program {
-        Program { commands: vec![vec!["faultline.deployer.Idle".to_owned()]], ..Program::default() }
+    fn program(&self, process: &Process, layout: &Layout) -> Program {
+        let server = self.servers.get(&process.id).cloned().unwrap_or_default();
+        if let ProcessKind::ZooKeeper { sid } = process.kind {
+            let all = || layout.deployment_of(process.cluster).zookeepers().map(|(_, id)| id).collect();
+            return programs::zookeeper(
+                process,
+                sid,
+                &server.ensemble.unwrap_or_else(all),
+                !server.was_launched,
+                layout,
+            );
+        }
+
+        let id = node_id(process).expect("any other server is a Kafka node");
+        let kafka = server.kafka.as_deref().unwrap_or(&layout.scenario_of(process.cluster).cluster.kafka);
+        programs::kafka(&Node { id, process, kafka, layout }, !server.was_launched)
     }
 
-    fn handle(&mut self, _: &Process, _: Event, _: &mut Context<'_>) -> Result<()> {
+    fn handle(&mut self, process: &Process, event: Event, context: &mut Context<'_>) -> Result<()> {
+        let server = self.server(process);
+        match event {
+            Event::Started => self.on_started(process, context),
+            Event::Ended { status: Some(status) } if !server.was_launched && context.phase == Phase::WarmUp => {
+                bail!("`kafka-storage.sh format` exited with status {status}; the server's log has its message")
+            }
+            Event::Ended { .. } => {
+                (server.is_launched, server.is_paused) = (false, false);
+                (server.gauges, server.role) = (Gauges::default(), None);
+                self.on_stopped(process, context);
+            }
+            Event::Paused => {
+                server.is_paused = true;
+                self.on_stopped(process, context);
+            }
+            Event::Resumed => {
+                server.is_paused = false;
+                if server.gauges.is_active {
+                    context.send(process.id, "gauges".to_owned());
+                }
+            }
+            Event::Line(line) => {
+                let report = serde_json::from_str(&line).with_context(|| format!("a probe reported `{line}`"))?;
+                self.on_report(process, report, context)?;
+            }
+            Event::Order(order) => self.on_order(process, order, context)?,
+            Event::Signal(_) => {}
+        }
         Ok(())
     }
 
     fn enter_phase(&mut self, _: Phase, _: &mut Context<'_>) {}
 
-    fn status(&self, _: &Process) -> Status {
-        Status::default()
+    fn status(&self, process: &Process) -> Status {
+        let server = self.servers.get(self.combined.get(&process.id).unwrap_or(&process.id));
+        let gauges = server.map(|server| server.gauges).unwrap_or_default();
+        let is_controller = matches!(process.kind, ProcessKind::Controller { .. });
+        let is_part = !is_controller && self.combined.values().any(|broker| *broker == process.id);
+        Status {
+            is_serving: if is_controller { gauges.quorum_leader.is_some() } else { gauges.is_running },
+            is_active_controller: gauges.is_active && !is_part,
+            has_offline_log_dir: gauges.has_offline_log_dir && !is_controller,
+            ..Status::default()
+        }
     }
+}
+
+fn node_id(process: &Process) -> Option<BrokerId> {
+    match process.kind {
+        ProcessKind::Controller { node } => Some(node),
+        ProcessKind::Broker { broker } | ProcessKind::Replacement { broker } => Some(broker),
+        _ => None,
+    }
+}
+
+/// Returns the process that is the active controller when a server is, with its id; `None` if the server cannot be one.
+fn controller_of(process: &Process, layout: &Layout) -> Option<(ProcessId, BrokerId)> {
+    let node = node_id(process)?;
+    if !layout.scenario_of(process.cluster).cluster.kafka.is_kraft() {
+        return Some((process.id, node));
+    }
+    layout.deployment_of(process.cluster).controllers().find(|(id, _)| *id == node).map(|(_, it)| (it, node))
 }

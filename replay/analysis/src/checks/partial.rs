@@ -1,0 +1,102 @@
+//! Adapts the checks to partial observations, such as those of real hosts or of whole Kafka.
+
+use faultline_invariants::{Family, Invariant, Outcome, Visibility};
+use faultline_scenario::Scenario;
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::expect::{Expect, Gauge, Measure, Severity, Total};
+use faultline_scenario::schedule::Schedule;
+use faultline_types::time::Instant;
+
+use super::checker::CheckResults;
+use super::expectations::Met;
+use super::mirrors::MirrorRunChecker;
+
+/// The observations of a run on whole Kafka.
+pub const WHOLE_KAFKA: Visibility = Visibility::CLIENTS
+    .union(Visibility::PROCESSES)
+    .union(Visibility::SERVED)
+    .union(Visibility::BROKERS)
+    .union(Visibility::ROLES)
+    .union(Visibility::MEMBERS)
+    .union(Visibility::FINAL_LOGS);
+
+/// Returns the checkers of all mirrors, for a run that does not show the events inside their workers.
+pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Vec<MirrorRunChecker> {
+    let mirrors = MirrorRunChecker::all(scenario, deployment, start).into_iter().zip(&scenario.mirrors);
+    let checkers = mirrors.map(|(checker, mirror)| {
+        let producers = scenario.seen_from(mirror.from).workload.producers;
+        checker.without_workers(producers.iter().all(|producer| producer.config.enable_idempotence))
+    });
+    checkers.collect()
+}
+
+/// The corrections that one cluster's results need because its observations are partial.
+#[derive(Clone, Debug)]
+pub struct Corrections {
+    /// Invariants about components that the cluster does not have.
+    absent: Vec<Invariant>,
+    expect: Expect,
+    visibility: Visibility,
+}
+
+impl Corrections {
+    /// Creates the corrections for the current cluster of `scenario`.
+    pub fn new(scenario: &Scenario, schedule: &Schedule, visibility: Visibility) -> Self {
+        Self { absent: absent(scenario, schedule), expect: scenario.expect.clone(), visibility }
+    }
+
+    /// Withdraws the expectations on values that were not observed, which would always read 0 or 1. An invariant that
+    /// does not apply no longer counts as unchecked.
+    pub fn apply(&self, results: &mut CheckResults) {
+        withdraw_unobserved(&mut results.expectations, &self.expect, self.visibility);
+        for report in &mut results.reports {
+            if matches!(report.outcome, Outcome::NotJudged(_)) && self.absent.contains(&report.law) {
+                (report.outcome, report.judged) = (Outcome::NotExercised, 0);
+            }
+        }
+    }
+}
+
+/// Returns the invariants that do not apply to a cluster, so that they do not count as unchecked.
+fn absent(scenario: &Scenario, schedule: &Schedule) -> Vec<Invariant> {
+    let has_steps = schedule.faults.iter().any(|timed| timed.fault.operation().is_some());
+    let is_kraft = scenario.cluster.kafka.is_kraft();
+    let applies = |invariant| match (Family::of(invariant), invariant) {
+        (Family::ZooKeeper, _) | (_, Invariant::ZkQuorum) => !is_kraft,
+        (Family::Quorum, _) => is_kraft,
+        (Family::Mirrors, _) => !scenario.mirrors.is_empty(),
+        (Family::Groups, _) => !scenario.workload.groups().is_empty(),
+        (Family::Transactions, _) | (_, Invariant::TxnResolved) => scenario.workload.has_transactions(),
+        (Family::Operations, _) | (_, Invariant::ReassignmentDone | Invariant::DeletionDone) => has_steps,
+        _ => true,
+    };
+    Invariant::ALL.iter().copied().filter(|invariant| !applies(*invariant)).collect()
+}
+
+/// Returns the kinds of observation of which a measure needs at least one.
+fn sources(measure: Measure) -> Visibility {
+    match measure {
+        Measure::Gauge(Gauge::Controllers) => Visibility::BROKERS | Visibility::METADATA_LOG,
+        Measure::Gauge(Gauge::ZooKeeperLeaders | Gauge::ZooKeeperServing)
+        | Measure::Total(Total::QuorumLosses | Total::ZooKeeperElections) => Visibility::ROLES,
+        Measure::Total(Total::Truncations | Total::LossyRestarts | Total::ReplicationLag) => Visibility::REPLICAS,
+        Measure::Total(Total::GroupRebalances | Total::MembersExpired) => Visibility::GROUPS,
+        _ => Visibility::all(),
+    }
+}
+
+/// Marks the results of such expectations as unknown. They are listed, and neither pass nor fail the run.
+fn withdraw_unobserved(results: &mut [Met], expect: &Expect, visibility: Visibility) {
+    let gauges = expect.gauges().map(Measure::Gauge);
+    let all = Vec::from_iter(gauges.chain(expect.totals.iter().map(|(total, _)| Measure::Total(*total))));
+    for met in results {
+        let measure = match met.check {
+            Some(index) => expect.checks.get(index).map(|check| check.what),
+            None => all.iter().copied().find(|it| met.name.split_once('.').is_some_and(|(_, key)| key == it.word())),
+        };
+        if measure.is_some_and(|measure| !visibility.intersects(sources(measure))) {
+            met.what = format!("{}; not observed", met.expected);
+            (met.met, met.known, met.severity) = (false, false, Severity::Warning);
+        }
+    }
+}

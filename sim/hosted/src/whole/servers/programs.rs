@@ -1,0 +1,126 @@
+//! The commands that start the servers.
+
+use std::collections::BTreeSet;
+
+use faultline_jvm::{Program, data_path};
+use faultline_scenario::cluster::Quorum;
+use faultline_scenario::deployment::Process;
+use faultline_types::id::{ProcessId, Sid};
+
+use super::files::{self, Node, Properties, ZOOKEEPER_DIR};
+use crate::whole::layout::Layout;
+
+const SERVER: &str = "faultline.deployer.servers.Server";
+const FORMAT: &str = "faultline.deployer.servers.Format";
+
+/// Settings that Kafka takes as feature levels when the storage is formatted, and ignores as properties.
+const FEATURES: [&str; 3] = ["transaction.version", "group.version", "eligible.leader.replicas.version"];
+
+/// Shortest interval between the Metadata requests of a broker's probe.
+const MIN_METADATA_INTERVAL_MS: usize = 500;
+/// Longest such interval. L-METADATA-CONVERGES allows little more for sampling.
+const MAX_METADATA_INTERVAL_MS: usize = 2_000;
+/// Growth of that interval with the size of a response.
+const METADATA_MS_PER_PARTITION: usize = 2;
+
+/// Returns the program of a ZooKeeper server in an ensemble of `members`.
+pub(super) fn zookeeper(
+    process: &Process,
+    sid: Sid,
+    members: &[ProcessId],
+    is_first: bool,
+    layout: &Layout,
+) -> Program {
+    let host = layout.host(process.id);
+    let mut properties = probe_properties(host, sid, is_first);
+    properties.push(property("faultline.standalone", members.len() == 1));
+    properties.push(property("zookeeper.jmx.log4j.disable", true));
+
+    let main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+    Program {
+        files: vec![
+            ("zoo.cfg".to_owned(), files::zookeeper(process, sid, members, layout).text()),
+            (format!("{ZOOKEEPER_DIR}/myid"), sid.to_string()),
+        ],
+        properties,
+        commands: vec![vec![SERVER.to_owned(), main.to_owned(), data_path(host, "zoo.cfg")]],
+        dirs: Vec::new(),
+    }
+}
+
+/// Returns the program of a broker or a controller. `is_first` is whether it has never been launched.
+pub(super) fn kafka(node: &Node<'_>, is_first: bool) -> Program {
+    let path = data_path(node.host(), "server.properties");
+    let mut file = node.properties();
+    let features = take_features(&mut file, node.layout);
+
+    let mut commands = Vec::new();
+    if let Some(quorum) = node.kafka.kraft_quorum() {
+        // Any 22 digits of Base64 whose last has no spare bits set are an id.
+        let id = format!("--cluster-id=faultline-cluster{:04}A", node.process.cluster.0);
+        let mut format = vec![FORMAT.to_owned(), path.clone(), id];
+        format.extend(features);
+        format.extend(initial_voters(node, quorum, is_first));
+        commands.push(format);
+    }
+    commands.push(vec![SERVER.to_owned(), "kafka.Kafka".to_owned(), path]);
+
+    let mut properties = probe_properties(node.host(), node.id, is_first);
+    properties.push(property("faultline.controller", node.is_controller()));
+    if node.is_broker() {
+        properties.extend(metadata_properties(node));
+    }
+    Program { files: vec![("server.properties".to_owned(), file.text())], properties, commands, dirs: node.log_dirs() }
+}
+
+/// Removes the feature levels from a file, and returns them as arguments of `kafka-storage.sh format`.
+fn take_features(file: &mut Properties, layout: &Layout) -> Vec<String> {
+    let mut arguments = Vec::from_iter(file.remove("metadata.version").map(|it| format!("--release-version={it}")));
+    for name in FEATURES {
+        // Earlier releases have only the lowest level of each.
+        if let Some(level) = file.remove(name).filter(|_| layout.is_at_least(4, 0)) {
+            arguments.push(format!("--feature={name}={level}"));
+        }
+    }
+    arguments
+}
+
+/// Returns the argument of `kafka-storage.sh format` that a dynamic quorum needs (KIP-853).
+fn initial_voters(node: &Node<'_>, quorum: &Quorum, is_first: bool) -> Option<String> {
+    let initial = quorum.initial.as_ref()?;
+    // A voter that has lost its disk must get a new directory id, or it could vote twice.
+    if !is_first || !initial.contains(&node.id) {
+        return Some("--no-initial-controllers".to_owned());
+    }
+    let voters = node.controllers().filter(|(id, _)| initial.contains(id));
+    let voters = voters.map(|(id, address)| format!("{id}@{address}:faultline-{:011}A", id.0));
+    Some(format!("--initial-controllers={}", Vec::from_iter(voters).join(",")))
+}
+
+fn probe_properties(host: &str, id: impl ToString, is_first: bool) -> Vec<(String, String)> {
+    vec![property("faultline.host", host), property("faultline.id", id), property("faultline.check", is_first)]
+}
+
+/// Returns the system properties of a broker's `MetadataProbe`.
+fn metadata_properties(node: &Node<'_>) -> [(String, String); 4] {
+    let scenario = node.layout.scenario_of(node.process.cluster);
+    let workload = &scenario.workload;
+    let topics = workload.all_topics().chain(workload.internal_topics()).map(|topic| topic.name());
+
+    // The selector `coordinator-of` needs the leaders of these partitions.
+    let clients = node.layout.deployment_of(node.process.cluster).clients();
+    let coordinated = clients.flat_map(|it| [scenario.group_partition(it), scenario.transaction_partition(it)]);
+    let coordinated = BTreeSet::from_iter(coordinated.flatten().map(|partition| partition.to_string()));
+
+    let interval = workload.all_partitions().count() * METADATA_MS_PER_PARTITION;
+    [
+        property("faultline.broker", true),
+        property("faultline.topics", Vec::from_iter(topics).join(",")),
+        property("faultline.coordinated", Vec::from_iter(coordinated).join(",")),
+        property("faultline.interval.ms", interval.clamp(MIN_METADATA_INTERVAL_MS, MAX_METADATA_INTERVAL_MS)),
+    ]
+}
+
+fn property(name: &str, value: impl ToString) -> (String, String) {
+    (name.to_owned(), value.to_string())
+}
