@@ -9,6 +9,7 @@ mod checkpoint_tasks;
 mod copies;
 pub(super) mod duplicate_bound;
 pub(super) mod lag_bounded;
+mod logs;
 pub(super) mod no_loop;
 pub(super) mod no_loss;
 pub(super) mod order;
@@ -27,6 +28,7 @@ use faultline_types::time::{Instant, Span};
 use self::checkpoint_safe::Checkpoint;
 use self::checkpoint_tasks::CheckpointTasks;
 use self::copies::MirroredPartition;
+pub use self::logs::observe_only_logs;
 use self::reread_bound::{Flow, GroupPartition, Positions, UnreadSyncs};
 use super::check_log::{CheckLog, Invariant, InvariantReport, Outcome, Permit};
 use super::format;
@@ -137,6 +139,10 @@ pub struct MirrorChecker {
     /// The reason, if any, why each partition need not catch up.
     waivers: Vec<Option<Permit>>,
     tolerates_errors: bool,
+    /// Whether the workers' observations are inferred from the logs of both clusters; see [`observe_only_logs`].
+    sees_only_logs: bool,
+    /// The remote partitions whose committed offset each group has fetched. Kept only with `sees_only_logs`.
+    resumed: ChunkedSet<GroupPartition>,
 }
 
 /// Allows a mirror to drop the records whose sends fail (`errors.tolerance=all`). It need not catch up on them.
@@ -183,6 +189,8 @@ impl MirrorChecker {
             backlog: Backlog::default(),
             waivers: vec![None; info.partitions.len()],
             tolerates_errors: false,
+            sees_only_logs: false,
+            resumed: ChunkedSet::new(),
             info,
         }
     }
@@ -191,6 +199,9 @@ impl MirrorChecker {
     /// values, which is ambiguous unless no value is in the source twice: `are_values_unique`.
     #[must_use]
     pub fn without_workers(mut self, are_values_unique: bool) -> Self {
+        if self.sees_only_logs {
+            return self;
+        }
         self.check_log = CheckLog::new(&self.info.known_breaches, Visibility::CLIENTS);
         let why = match are_values_unique {
             true => "a record that another overtakes shows as lost",
@@ -228,6 +239,7 @@ impl MirrorChecker {
                     self.copies[at].acknowledged_by_leader(offset, value, seen.at);
                 }
             }
+            _ if self.sees_only_logs => {}
             &Observation::HighWatermark { partition, value, leader_epoch, role: ReplicaRole::Leader } => {
                 if let Some(at) = number(&self.info.partitions, partition) {
                     self.copies[at].committed(leader_epoch, value, seen.at);
@@ -253,6 +265,9 @@ impl MirrorChecker {
 
     /// Handles an observation from a consumer in the target cluster.
     pub fn observe_reader(&mut self, seen: &Observed) {
+        if self.sees_only_logs {
+            self.infer_sync(seen);
+        }
         match &seen.what {
             Observation::Subscribe { group, .. } => {
                 self.readers.insert(seen.process, group.clone());
@@ -280,6 +295,9 @@ impl MirrorChecker {
     /// Handles an observation from one of the flow's workers.
     pub fn observe_worker(&mut self, seen: &Observed) {
         let worker = seen.process;
+        if self.sees_only_logs {
+            self.observe_logs(seen);
+        }
         self.checkpoint_tasks.observe(seen);
         match &seen.what {
             Observation::MirrorTasks { tasks, held_back, .. } => {
@@ -519,6 +537,9 @@ impl MirrorChecker {
             // A partition without a waiver comes first.
             let permit = late.map(|(_, waiver)| *waiver).min().flatten();
             caught_up::finish(self.lag(now), permit, self.quiet, now, &why, &mut self.check_log);
+        }
+        if self.sees_only_logs && self.moved.is_empty() {
+            self.check_log.not_checked(Invariant::CheckpointSafe, "no group resumed from a translated offset");
         }
         if self.info.most_records.is_none() && self.info.longest.is_none() {
             self.check_log

@@ -599,3 +599,52 @@ fn a_group_that_rewinds_is_not_held_to_its_higher_offset() {
     mirror.pass(7);
     assert_eq!(mirror.finish(false).0, []);
 }
+
+#[test]
+fn the_logs_show_which_records_the_source_committed_and_lost() {
+    let missing = |high_watermark: u64, truncated_to: Option<u64>| {
+        let mut mirror = Mirror::new();
+        crate::observe_only_logs(&mut mirror.checker, true);
+        for offset in 0..5 {
+            let latency = Span::ZERO;
+            let value = value(offset);
+            let ok = Observation::SendOk { partition: FROM, value, offset: Some(offset), acks: Acks::Leader, latency };
+            let seen = mirror.seen(PRODUCER, ok);
+            mirror.checker.observe_source(&seen);
+        }
+        mirror.worker(Observation::EndOffset { partition: FROM, offset: high_watermark });
+        if let Some(to) = truncated_to {
+            mirror.worker(Observation::PositionReset { partition: FROM, from: high_watermark, to });
+        }
+        mirror.finish(true).1.missing
+    };
+    assert_eq!([missing(0, None), missing(4, None), missing(4, Some(1))], [0, 4, 1]);
+}
+
+#[test]
+fn the_logs_show_a_failover_that_skips_records() {
+    let violated = |synced: Option<u64>, upstream: u64| {
+        let mut mirror = Mirror::new();
+        crate::observe_only_logs(&mut mirror.checker, true);
+        mirror.acknowledged(0..10);
+        mirror.copies(0..10, &Vec::from_iter(0..10));
+        let group = Group("orders".into());
+        let fetched = |partition, offset| Observation::FetchCommitted {
+            group: group.clone(),
+            generation: 1,
+            offsets: [(partition, offset)].into(),
+        };
+        mirror.worker(fetched(FROM, Some(upstream)));
+
+        let subscribe = Observation::Subscribe { group: group.clone(), topics: [copy().topic].into() };
+        let values = [value(6)].into();
+        let poll = Observation::Poll { partition: copy(), base_offset: 6, values, replica: BrokerId(1) };
+        for what in [subscribe, fetched(copy(), synced), poll] {
+            let seen = mirror.seen(READER, what);
+            mirror.checker.observe_reader(&seen);
+        }
+        mirror.finish(true).0
+    };
+    assert_eq!(violated(Some(6), 4), [Invariant::CheckpointSafe]);
+    assert_eq!([violated(Some(6), 6), violated(None, 4)], [[], []]);
+}

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use faultline_invariants::{Assessment, CheckerConfig, Damage, Permit, ProcessKind as Kind, Survivors};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
+use faultline_scenario::extras::whole_kafka;
 use faultline_scenario::mirror::Mirror;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
@@ -27,6 +28,8 @@ pub(super) struct MirrorDamage {
     /// Whether a supervisor has left a node down, which is as permanent as such a fault.
     pub(super) has_abandoned_node: bool,
     workers: Vec<ProcessId>,
+    /// Whether the leaders and ISRs of the partitions are observed, which they are not in whole Kafka.
+    sees_replicas: bool,
     source: Side,
     target: Side,
 }
@@ -57,7 +60,8 @@ impl MirrorDamage {
             }
             Side { config: Arc::new(config), partitions: ChunkedMap::new() }
         });
-        Self { survivors: Survivors::default(), has_abandoned_node: false, workers, source, target }
+        let sees_replicas = whole_kafka(&scenario.cluster.kafka).is_none();
+        Self { survivors: Survivors::default(), has_abandoned_node: false, workers, sees_replicas, source, target }
     }
 
     pub(super) fn add(&mut self, effect: Effect) {
@@ -91,9 +95,10 @@ impl MirrorDamage {
         };
         let mut written = self.target.partitions.keys().filter(|id| !is_unrelated(id));
         let mut syncs = self.source.partitions.keys().filter(|id| id.topic.is_offset_syncs());
+        let may_be_degraded = !self.sees_replicas && (source.is_degraded(&workers) || target.is_degraded(&workers));
         let shared = (!source.assessment.has_quorum || !target.assessment.has_quorum)
             .then_some(Permit::NoSurvivingQuorum)
-            .or(workers.is_empty().then_some(Permit::PermanentlyDegraded))
+            .or((workers.is_empty() || may_be_degraded).then_some(Permit::PermanentlyDegraded))
             .or_else(|| written.find_map(|id| target.waiver(*id, &workers)))
             .or_else(|| syncs.find_map(|id| source.waiver(*id, &workers)));
         move |partition| shared.or_else(|| source.waiver(partition, &workers))
@@ -143,6 +148,16 @@ impl<'a> Reach<'a> {
 
     fn brokers(&self, accepts: impl Fn(BrokerId) -> bool) -> Vec<ProcessId> {
         self.surviving(self.side.processes(|kind| matches!(kind, Kind::Broker(id) if accepts(id))))
+    }
+
+    /// Returns whether the workers may be unable to use some partition, wherever its replicas are.
+    fn is_degraded(&self, workers: &[ProcessId]) -> bool {
+        let config = &self.side.config;
+        let brokers = self.brokers(|_| true);
+        let servers = self.surviving(self.voters.iter().chain(&brokers).copied());
+        brokers.len() < self.side.processes(|kind| matches!(kind, Kind::Broker(_))).count()
+            || self.survivors.affects(config, workers, &brokers)
+            || self.survivors.affects(config, &servers, &servers)
     }
 
     /// Returns the reason, if any, why the workers cannot use a partition.

@@ -1,10 +1,12 @@
 //! Routes observations to each mirror's checker.
 
 use faultline_invariants::{
-    Invariant, InvariantReport, MirrorChecker, MirrorFigures, MirrorInfo, Outcome, tolerate_errors, waive_catch_up,
+    Invariant, InvariantReport, MirrorChecker, MirrorFigures, MirrorInfo, Outcome, observe_only_logs, tolerate_errors,
+    waive_catch_up,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_scenario::extras::whole_kafka;
 use faultline_scenario::mirror::{Mirror, late_partitions};
 use faultline_scenario::schedule::Schedule;
 use faultline_types::id::{ClusterId, ProcessId};
@@ -115,6 +117,10 @@ impl MirrorRunChecker {
             let mut checker = MirrorChecker::new(info);
             if mirror.config.connect.errors_tolerance == Tolerance::All {
                 tolerate_errors(&mut checker);
+            }
+            if whole_kafka(&scenario.cluster.kafka).is_some() {
+                let producers = scenario.seen_from(mirror.from).workload.producers;
+                observe_only_logs(&mut checker, producers.iter().all(|producer| producer.config.enable_idempotence));
             }
             let workers = deployment.processes.iter().filter(|it| part(it) == Part::Worker).map(|it| it.id).collect();
             let load = Load::of(&scenario.seen_from(mirror.from).workload);
