@@ -9,7 +9,7 @@ use faultline_types::zk::config::ClientCnxnSocket;
 use super::{Configuration, Swarm};
 use crate::extras::whole_kafka;
 use crate::hosted::support::{MAX_LOG_BYTES, bytes_at};
-use crate::hosted::whole::{self, ProcessProperties};
+use crate::hosted::whole;
 use crate::hosted::{self, adapts_replication, code_of};
 use crate::scenario::Scenario;
 use crate::schedule::Schedule;
@@ -100,7 +100,8 @@ fn share_properties(scenario: &mut Scenario) {
     let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|it| ("controller", it.id.0));
     let servers = zookeeper.servers.iter().map(|server| ("zk", server.sid.0.into()));
 
-    let mut shared = ProcessProperties::new();
+    let mut shared = given.clone();
+    shared.retain(|name, _| name == whole::mirrors::PROPERTIES_OWNER);
     for (kind, id) in brokers.chain(controllers).chain(servers) {
         if let Some((_, own)) = given.iter().find(|(name, _)| name.starts_with(kind)) {
             shared.insert(format!("{kind}{id}"), own.clone());

@@ -229,8 +229,8 @@ fn read_whole_kafka(fields: &mut Fields<'_>) -> WholeKafka {
     let listed = fields.optional(hosted::whole::PROPERTIES_KEY);
     for (process, own) in listed.iter().flat_map(|item| item.entries("processes and their properties")) {
         let id = ["broker", "controller", "zk"].iter().find_map(|kind| process.name.strip_prefix(kind));
-        if id.is_none_or(|id| id.parse::<u16>().is_err()) {
-            own.error("expected the name of a server, such as `broker1`, `controller101` or `zk1`");
+        if id.is_none_or(|id| id.parse::<u16>().is_err()) && process.name != hosted::whole::mirrors::PROPERTIES_OWNER {
+            own.error("expected the name of a server, such as `broker1`, `controller101` or `zk1`, or `mirrors`");
         }
         for (key, value) in own.entries("properties by their real names") {
             let Value::Scalar(text) = &value.node.value else {

@@ -16,7 +16,7 @@ use super::admin::Admins;
 use super::clients::Clients;
 use super::history::History;
 use super::layout::Layout;
-use super::mirrors::Mirrors;
+use super::mirrors::{self, Mirrors};
 use super::servers::Servers;
 
 /// The programs of one kind, in all clusters. The process of a combined node is its broker, except in `status`.
@@ -41,7 +41,7 @@ pub(super) struct Context<'a> {
     pub(super) now: Instant,
     pub(super) phase: Phase,
     pub(super) out: &'a mut Output,
-    history: &'a mut History,
+    pub(super) history: &'a mut History,
 }
 
 impl Context<'_> {
@@ -117,7 +117,9 @@ impl Deployer for KafkaDeployer {
 
     fn program(&self, unit: UnitId) -> Program {
         let process = self.layout.process(self.layout.units[usize::from(unit.0)].process);
-        self.parts.all()[Parts::index(process)].program(process, &self.layout)
+        let mut program = self.parts.all()[Parts::index(process)].program(process, &self.layout);
+        mirrors::add_readers(&mut program, process, &self.layout);
+        program
     }
 
     fn handle(&mut self, unit: UnitId, event: Event, now: Instant, out: &mut Output) -> Result<()> {
@@ -131,7 +133,10 @@ impl Deployer for KafkaDeployer {
         }
 
         let process = layout.process(unit.process);
-        let result = self.parts.all_mut()[Parts::index(process)].handle(process, event, &mut context);
+        let result = match &event {
+            Event::Line(line) if mirrors::is_report(line) => self.parts.mirrors.handle(process, event, &mut context),
+            _ => self.parts.all_mut()[Parts::index(process)].handle(process, event, &mut context),
+        };
         result.with_context(|| format!("{} at {now}", process.name))
     }
 

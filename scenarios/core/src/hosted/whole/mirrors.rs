@@ -1,18 +1,42 @@
 //! The mirrors that a release's dedicated MirrorMaker cannot run, and those that it only approximates.
 
 use faultline_types::kafka::cleanup::config::Ratio;
-use faultline_types::kafka::connect::{ConnectConfig, MirrorMode, SyncLocation, followers_can_reconfigure};
+use faultline_types::kafka::connect::{
+    ConnectConfig, MirrorConfig, MirrorMode, SyncLocation, followers_can_reconfigure,
+};
 use faultline_types::kafka::dynamic_config::overlay;
 
 use super::clients::producers;
 use super::release::is_before;
 use crate::Scenario;
-use crate::mirror::{Mirror, late_partitions, selector};
+use crate::extras::whole_kafka;
+use crate::mirror::{Mirror, selector};
 
 /// The first release line with `IdentityReplicationPolicy` (KAFKA-9726) and `offset-syncs.topic.location` (KIP-716).
 const FIRST_WITH_IDENTITY_POLICY: (u32, u32) = (3, 0);
 /// The first release line in which dedicated workers have an internal REST API (KIP-710).
 const FIRST_WITH_INTERNAL_REST: (u32, u32) = (3, 5);
+/// The first release line whose MirrorMaker supports exactly-once (KIP-618, KAFKA-14021).
+const FIRST_WITH_EXACTLY_ONCE: (u32, u32) = (3, 5);
+
+/// The name in `kafka_properties` for the mirrors into a cluster.
+pub(crate) const PROPERTIES_OWNER: &str = "mirrors";
+
+/// Iterates over the properties that a mirror gets in addition to the modelled ones. They have no cluster's prefix.
+pub fn mirror_properties<'a>(
+    scenario: &'a Scenario,
+    mirror: &Mirror,
+) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
+    let whole = whole_kafka(&scenario.cluster_with_id(mirror.to).kafka);
+    let own = whole.and_then(|whole| whole.properties.get(PROPERTIES_OWNER));
+    own.into_iter().flatten().map(|(name, value)| (name.as_str(), value.as_str()))
+}
+
+/// Returns whether a mirror writes in transactions.
+pub fn is_exactly_once(scenario: &Scenario, mirror: &Mirror) -> bool {
+    mirror_properties(scenario, mirror)
+        .any(|(name, value)| name == "exactly.once.source.support" && value.eq_ignore_ascii_case("enabled"))
+}
 
 /// Lists the problems of one mirror. Each reason ends with what would be valid.
 pub(super) fn problems(scenario: &Scenario, mirror: &Mirror, release: &str) -> Vec<&'static str> {
@@ -24,7 +48,8 @@ pub(super) fn problems(scenario: &Scenario, mirror: &Mirror, release: &str) -> V
     if !config.deployment_connectors_agree {
         found.push("`deployment.connectors.agree`: both connectors get the same properties; set it to `true`");
     }
-    if !late_partitions(scenario, mirror).is_empty() {
+    let source = scenario.seen_from(mirror.from).workload;
+    if source.all_topics().any(|topic| config.deployment_new_topics.matches(&source.topic_name(topic))) {
         found.push("`deployment.new.topics`: all topics are created before the mirror starts; unset it");
     }
     if config.errors_tolerance != ConnectConfig::default().errors_tolerance {
@@ -44,6 +69,13 @@ pub(super) fn problems(scenario: &Scenario, mirror: &Mirror, release: &str) -> V
         if config.offset_syncs_topic_location == SyncLocation::Target {
             found.push("`offset-syncs.topic.location`: the release lacks it; use `source`, or 3.0 or later");
         }
+    }
+    if is_exactly_once(scenario, mirror) && is_before(release, FIRST_WITH_EXACTLY_ONCE) {
+        found.push("`exactly.once.source.support`: the release's MirrorMaker lacks it; use 3.5 or later");
+    }
+    let is_modelled = |name: &str| MirrorConfig::table().iter().any(|(modelled, _)| modelled == name);
+    if mirror_properties(scenario, mirror).any(|(name, _)| is_modelled(name)) {
+        found.push("a modelled option in `kafka_properties`: the checks would not know it; use the mirror's `options`");
     }
     if lacks_internal_rest(mirror, release) {
         found.push(

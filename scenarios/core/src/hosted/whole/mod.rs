@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use faultline_types::defect::Defect;
 use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
 
+pub use self::mirrors::{is_exactly_once, mirror_properties};
 use super::{code_of, support};
 use crate::Scenario;
 use crate::cluster::Kafka;
