@@ -141,9 +141,12 @@ impl LossCauses {
                 let committed = self.commitment.high_watermark(*partition);
                 self.commitment.on_leader(*partition, *leader_epoch, *leo);
                 let known = state.partitions.get(partition).and_then(|known| Some((known, known.leader?)));
+                // If the logs are not observed, a leader that succeeds itself after such a crash may have lost records.
+                let may_have_lost = !self.has_seen_logs && self.crashes.contains_key(&seen.process);
+                let has_lost = loss.is_some() || may_have_lost;
                 // Ignore an epoch bump that keeps the same leader and loses nothing, so that it does not hide the
                 // preceding election.
-                if let Some((known, previous)) = known.filter(|(_, it)| *it != seen.process || loss.is_some()) {
+                if let Some((known, previous)) = known.filter(|(_, it)| *it != seen.process || has_lost) {
                     let allows_unclean = state.allows_unclean_election(partition.topic);
                     let last_election = self.latest.get(partition).map(|election| election.at);
                     let request = state.operations.unclean_requests.get(partition).filter(|(at, _)| {

@@ -39,6 +39,8 @@ pub(super) struct Store {
     live: BTreeSet<i32>,
     /// The processes that have ended and not listed themselves since.
     ended: BTreeSet<ProcessId>,
+    /// The processes that have been started in place of brokers.
+    replacements: BTreeMap<BrokerId, ProcessId>,
     /// The broker epoch under which each broker was last unfenced.
     broker_epochs: BTreeMap<i32, i64>,
     /// Offset after each partition's last acknowledged record, which stands for a new leader's log end offset.
@@ -66,6 +68,7 @@ impl Store {
             listed: BTreeMap::new(),
             live: BTreeSet::new(),
             ended: BTreeSet::new(),
+            replacements: BTreeMap::new(),
             broker_epochs: BTreeMap::new(),
             acknowledged: BTreeMap::new(),
             controllers: Controllers::default(),
@@ -79,6 +82,12 @@ impl Store {
     pub(super) fn take(&mut self, process: &Process, saw: &Saw, out: &mut Output) {
         let id = process.id;
         self.controllers.take(id, saw, out);
+        if let (ProcessKind::Replacement { broker }, Saw::Started) = (&process.kind, saw) {
+            self.replacements.insert(*broker, id);
+            // It registers anew, even if its id has never been missed.
+            self.ended.insert(id);
+        }
+
         let kind = match process.kind {
             ProcessKind::Replacement { broker } => &ProcessKind::Broker { broker },
             ref kind => kind,
@@ -301,7 +310,8 @@ impl Store {
 
     /// Reports that a broker knows its epoch, which it must have sent in a heartbeat to be unfenced.
     fn on_registration(&mut self, broker: BrokerId, broker_epoch: i64, fenced: Option<bool>, out: &mut Output) {
-        if let Some(process) = self.deployment.broker(broker).filter(|_| fenced == Some(false))
+        let process = self.replacements.get(&broker).copied().or_else(|| self.deployment.broker(broker));
+        if let Some(process) = process.filter(|_| fenced == Some(false))
             && self.broker_epochs.insert(broker.0, broker_epoch) != Some(broker_epoch)
         {
             out.seen.push((process, Observation::Registered { broker, broker_epoch }));
