@@ -25,6 +25,7 @@ enum Reason {
     Path,
     Membership,
     Placeholder,
+    Unsupported,
     UnknownText,
 }
 
@@ -38,6 +39,7 @@ impl Reason {
             Self::Path => "paths",
             Self::Membership => "the scenario decides the servers and their roles",
             Self::Placeholder => "placeholders",
+            Self::Unsupported => "values that runs do not support",
             Self::UnknownText => "unknown text, which may be a secret",
         }
     }
@@ -137,6 +139,8 @@ pub fn keep_unmodelled_properties(import: &mut Import) {
         remarks.retain(|remark| !remark.calls_ignored(&entry));
     }
     if !kept.is_empty() {
+        remarks.iter_mut().for_each(|remark| remark.unlist_ignored(|name| kept.iter().any(|it| *it == name)));
+        remarks.retain(|remark| !remark.is_empty());
         remarks
             .push(Remark::notice(format!("Kafka gets these properties, which only the models ignore: {}", list(kept))));
     }
@@ -170,6 +174,9 @@ fn reason_against(key: &str, value: &str) -> Option<Reason> {
     }
     if has_placeholder(value) {
         return Some(Reason::Placeholder);
+    }
+    if whole::property_problem(key, value).is_some() {
+        return Some(Reason::Unsupported);
     }
 
     let is_flag = is_listed("true false yes no", &value.to_ascii_lowercase());
@@ -217,7 +224,8 @@ mod tests {
     fn only_properties_that_can_apply_are_kept() {
         for (key, value, reason) in [
             ("num.network.threads", "5", None),
-            ("compression.type", "lz4", None),
+            ("compression.type", "gzip", None),
+            ("compression.type", "lz4", Some(Reason::Unsupported)),
             ("log.message.format.version", "2.8-IV1", None),
             ("forceSync", "no", None),
             ("group.consumer.assignors", "uniform, com.acme.Assignor", Some(Reason::PlugIn)),
@@ -239,7 +247,7 @@ mod tests {
     fn an_import_gets_its_unmodelled_properties_only_on_request() {
         let broker = "broker.id=1\nzookeeper.connect=zk:2181\nmin.insync.replicas=1\nmax.connections=50\n\
                       ssl.key.password=hunter2\n";
-        let zoo = "tickTime=2000\ndataDir=/data\nclientPort=2181\nglobalOutstandingLimit=7\n";
+        let zoo = "tickTime=2000\ndataDir=/data\nclientPort=2181\nmaxCnxns=70\n";
         let files =
             Files { brokers: &[("server.properties", broker)], ensembles: &[("zoo.cfg", zoo)], ..Files::default() };
         let mut import = into_scenario(clusters(&files, &|_| None, &Answers::default()).unwrap(), "test").unwrap();
@@ -248,7 +256,7 @@ mod tests {
         keep_unmodelled_properties(&mut import);
         let properties = &whole_kafka(&import.scenario.cluster.kafka).unwrap().properties;
         assert_eq!(properties["broker1"], [("max.connections".to_owned(), "50".to_owned())].into());
-        assert_eq!(properties["zk1"], [("globalOutstandingLimit".to_owned(), "7".to_owned())].into());
+        assert_eq!(properties["zk1"], [("maxCnxns".to_owned(), "70".to_owned())].into());
         assert_eq!(import.scenario.not_simulated, []);
 
         let remarks = Remark::lines(&import.remarks).concat();

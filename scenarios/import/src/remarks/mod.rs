@@ -97,6 +97,17 @@ impl Remark {
         self.label == NOT_SIMULATED && self.text.starts_with(&setting.to_string())
     }
 
+    /// Removes properties from the list of harmless ignored ones, if it is that list.
+    pub(crate) fn unlist_ignored(&mut self, applies: impl Fn(&str) -> bool) {
+        if self.label == IGNORED {
+            self.text = Vec::from_iter(self.text.split(", ").filter(|name| !applies(name))).join(", ");
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.text.is_empty()
+    }
+
     fn at(self, file: &str, line: usize) -> Self {
         Self { file: Some(file.to_owned()), line: Some(line), ..self }
     }

@@ -3,6 +3,7 @@
 use faultline_types::time::Span;
 
 use super::limits::ONE_RELEASE;
+use super::release::is_before;
 use crate::chaos::ChaosKind;
 use crate::fault::Fault;
 use crate::operation::{Operation, Roll};
@@ -56,6 +57,18 @@ pub(super) fn of_fault(fault: &Fault) -> Option<String> {
         | Fault::UpgradeKraftVersion => return None,
     };
     Some(reason.to_owned())
+}
+
+/// Returns why a release cannot run a fault that later ones can, if it cannot.
+pub(super) fn of_release(fault: &Fault, release: &str) -> Option<String> {
+    let (major, minor) = match fault {
+        // KIP-853.
+        Fault::AddController { .. } | Fault::RemoveController { .. } => (3, 9),
+        // KAFKA-16538.
+        Fault::UpgradeKraftVersion => (4, 1),
+        _ => return None,
+    };
+    is_before(release, (major, minor)).then(|| format!("Kafka {release} cannot do that; use {major}.{minor} or later"))
 }
 
 /// Returns why a step is unsupported, if it is.

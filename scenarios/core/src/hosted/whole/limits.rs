@@ -18,6 +18,11 @@ const FIRST_WITH_KRAFT: (u32, u32) = (3, 3);
 /// The first release line without ZooKeeper.
 const FIRST_WITHOUT_ZOOKEEPER: (u32, u32) = (4, 0);
 
+/// The lowest limit on a server's connections that leaves room for the probes.
+const MIN_CONNECTIONS: u32 = 10;
+/// Features that `kafka-storage.sh format` can set since 4.0.
+const FEATURES_OF_4_0: [&str; 2] = ["eligible.leader.replicas.version", "group.version"];
+
 /// The reason against migrations and upgrades.
 pub(super) const ONE_RELEASE: &str = "all nodes keep one release and one mode throughout a run";
 
@@ -75,8 +80,23 @@ fn of_cluster(scenario: &Scenario) -> Vec<String> {
     if kafka.brokers.iter().any(|broker| broker.config.zookeeper_client_cnxn_socket == ClientCnxnSocket::Netty) {
         found.push("`zookeeper.clientCnxnSocket`: Netty's sockets are not simulated; use the default".into());
     }
+    for (name, value) in whole.properties.values().flatten() {
+        found.extend(property_problem(name, value).map(|reason| format!("`{name}` in `kafka_properties`: {reason}")));
+    }
     found.extend(clients::problems(scenario, &whole.release));
     found
+}
+
+/// Returns why whole Kafka cannot run with a server's property, if it cannot.
+pub fn property_problem(name: &str, value: &str) -> Option<&'static str> {
+    if name == "compression.type" && !["gzip", "uncompressed", "producer"].contains(&value) {
+        return Some("only gzip is supported; use `gzip`, `uncompressed` or `producer`");
+    }
+    let limits_connections = ["max.connections", "max.connections.per.ip"].contains(&name);
+    if limits_connections && value.parse().is_ok_and(|limit: u32| limit < MIN_CONNECTIONS) {
+        return Some("it would lock out the probes that watch the servers; allow at least 10 connections");
+    }
+    None
 }
 
 fn is_unsettled(state: &PartitionStart) -> bool {
@@ -112,6 +132,12 @@ fn of_release(scenario: &Scenario, release: &str) -> Vec<String> {
             found.push(format!("`controller.quorum.auto.join.enable`: Kafka {release} lacks it; use 4.2 or later"));
         }
     }
+    let properties = whole_kafka(kafka).into_iter().flat_map(|whole| whole.properties.values()).flatten();
+    for (name, _) in properties.filter(|(name, _)| FEATURES_OF_4_0.contains(&name.as_str())) {
+        if release::is_before(release, (4, 0)) {
+            found.push(format!("`{name}`: Kafka {release} lacks this feature; use 4.0 or later"));
+        }
+    }
     let of_members = scenario.workload.consumers.iter().map(|entry| kafka.check_member(&entry.config));
     let lacking = of_members.chain([kafka.check_transaction_feature()]).filter_map(Result::err);
     found.extend(lacking.map(|message| format!("Kafka {release}: {message}")));
@@ -119,7 +145,7 @@ fn of_release(scenario: &Scenario, release: &str) -> Vec<String> {
 }
 
 /// Returns why a release cannot run a cluster at all, if it cannot.
-fn of_mode(kafka: &Kafka, release: &str) -> Option<String> {
+pub(super) fn of_mode(kafka: &Kafka, release: &str) -> Option<String> {
     let Some(line) = line(release).filter(|line| *line >= OLDEST) else {
         return Some(format!("Kafka {release}: whole Kafka needs a release from 2.8 on, such as 3.9.1"));
     };

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use faultline_types::defect::Defect;
 use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
 
+pub use self::limits::property_problem;
 pub use self::mirrors::{is_exactly_once, mirror_properties};
 use super::{code_of, support};
 use crate::Scenario;
@@ -45,14 +46,21 @@ pub fn host(scenario: &mut Scenario, release: &str, jars: BTreeMap<String, Strin
         return notes;
     }
 
-    for id in scenario.cluster_ids() {
-        notes.extend(clients::notes(&scenario.seen_from(id).workload));
-    }
-    notes.extend(scenario.mirrors.iter().flat_map(|mirror| mirrors::notes(mirror, release)));
+    notes.extend(substitutes(scenario, release));
     let left_out = support::unsupported_kinds(scenario);
     if !left_out.is_empty() {
         notes.push(format!("random faults leave out what whole Kafka cannot run: {}", left_out.join(", ")));
     }
+    support::distinct(notes)
+}
+
+/// Lists the programs of `release` that run in place of those that the scenario names.
+pub fn substitutes(scenario: &Scenario, release: &str) -> Vec<String> {
+    let mut notes = Vec::new();
+    for id in scenario.cluster_ids() {
+        notes.extend(clients::notes(&scenario.seen_from(id).workload));
+    }
+    notes.extend(scenario.mirrors.iter().flat_map(|mirror| mirrors::notes(mirror, release)));
     support::distinct(notes)
 }
 
@@ -123,9 +131,10 @@ pub(crate) const fn code(jars: BTreeMap<String, String>, whole: WholeKafka) -> K
 
 /// Lists what whole Kafka cannot run. Each reason ends with what would be valid.
 pub(super) fn problems(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
+    let release = release_of(scenario).unwrap_or_default();
     let mut found = limits::of_scenario(scenario);
     for timed in &schedule.faults {
-        if let Some(reason) = faults::of_fault(&timed.fault) {
+        if let Some(reason) = faults::of_fault(&timed.fault).or_else(|| faults::of_release(&timed.fault, release)) {
             found.push(format!("`{}`: {reason}", timed.fault.word()));
         }
     }

@@ -45,8 +45,9 @@ pub(super) fn modelled_version(kafka: &Kafka, release: &str) -> Option<String> {
 pub(super) fn install(scenario: &mut Scenario, release: &str) -> Vec<String> {
     let mut notes = Vec::new();
     let changed = scenario.in_each_cluster(|one| {
-        // A migration is refused, and its version has other bugs than either mode's.
-        if one.cluster.has_kafka() && !one.cluster.kafka.migrates() {
+        // The check refuses the other clusters, and a note on their versions would only mislead.
+        let kafka = &one.cluster.kafka;
+        if one.cluster.has_kafka() && !kafka.migrates() && super::limits::of_mode(kafka, release).is_none() {
             // The default of a newer release is no setting of the user's.
             if one.cluster.kafka.producer_defaults().metadata_recovery_strategy == RecoveryStrategy::Rebootstrap {
                 super::clients::drop_rebootstrap(&mut one.workload, release);

@@ -50,7 +50,7 @@ fn hosting_changes_the_release_once_and_keeps_the_settings() {
 
 #[test]
 fn properties_survive_hosting_and_settings() {
-    let own = BTreeMap::from([("compression.type".to_owned(), "lz4".to_owned()), ("a b".to_owned(), String::new())]);
+    let own = BTreeMap::from([("compression.type".to_owned(), "gzip".to_owned()), ("a b".to_owned(), String::new())]);
     let properties = ProcessProperties::from([("broker1".to_owned(), own)]);
     let mut scenario = Scenario::library("three-zones").unwrap();
     set_properties(&mut scenario.cluster.kafka, properties.clone());
