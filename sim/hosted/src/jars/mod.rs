@@ -1,8 +1,10 @@
 //! Finds Kafka's jars and patched classes, and identifies them.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod patches;
+
+use std::collections::BTreeMap;
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 use anyhow::{Context, Result, bail, ensure};
 use ring::digest;
@@ -35,9 +37,6 @@ const REQUIRED: [(&str, (u32, u32)); 4] =
 
 /// Beginnings of the jars that MirrorMaker 2 needs in addition.
 const MIRROR_MAKER: [&str; 2] = ["connect-mirror-", "connect-runtime-"];
-
-/// The classes of Kafka that the adapters replace, so that a patch to them has no effect.
-const REPLACED: [&str; 2] = ["org.apache.kafka.queue.KafkaEventQueue", "org.apache.kafka.common.utils.SystemTime"];
 
 /// A class path with Kafka's server.
 #[derive(Clone, Debug, Default)]
@@ -121,41 +120,6 @@ impl Jars {
             Some(prefix) => bail!("--kafka-jars lacks {prefix}*.jar; give it all `libs` of Kafka {}", self.version),
             None => Ok(()),
         }
-    }
-
-    /// Returns the patches that are missing from the adapters' log of loaded classes. Inner classes are left out, since a
-    /// compiler writes them all.
-    pub(crate) fn unused_patches(&self, log: &str) -> Vec<&str> {
-        let mut used = BTreeSet::new();
-        for (class, source) in log.lines().filter_map(|line| line.split_once(" source: ")) {
-            if !REPLACED.contains(&class) {
-                used.insert(file_of(class));
-                used.insert(name_of(Path::new(source)).replace("%20", " "));
-            }
-        }
-        self.patches.iter().filter(|patch| !patch.contains('$') && !used.contains(*patch)).map(String::as_str).collect()
-    }
-
-    /// Returns the patches that are missing from whole Kafka's log of loaded classes, again without inner classes.
-    ///
-    /// # Errors
-    /// A patched jar cannot be read.
-    pub(crate) fn unused_rewritten_patches(&self, log: &str) -> io::Result<Vec<&str>> {
-        let loaded = log.lines().filter_map(|line| line.split_once(" source: "));
-        let loaded = BTreeSet::from_iter(loaded.map(|(class, _)| file_of(class)));
-
-        let mut unused = Vec::new();
-        for patch in self.patches.iter().filter(|patch| !patch.contains('$')) {
-            // All rewritten classes are in one jar, so the log does not name the jar that a class came from.
-            let is_used = match self.class_path.iter().find(|entry| entry.is_file() && name_of(entry) == patch) {
-                Some(jar) => entry_names(&fs::read(jar)?).any(|name| loaded.contains(name)),
-                None => loaded.contains(patch),
-            };
-            if !is_used {
-                unused.push(patch.as_str());
-            }
-        }
-        Ok(unused)
     }
 
     fn has(&self, prefix: &str) -> bool {
@@ -283,19 +247,6 @@ fn check_supported(version: &str) -> Result<()> {
 fn major_and_minor(version: &str) -> Option<(u32, u32)> {
     let mut numbers = version.split('.').map(|number| number.parse().ok());
     numbers.next()?.zip(numbers.next()?)
-}
-
-fn file_of(class: &str) -> String {
-    format!("{}.class", class.replace('.', "/"))
-}
-
-/// Returns the names in the central directory of a zip file.
-fn entry_names(zip: &[u8]) -> impl Iterator<Item = &str> {
-    let headers = (0..zip.len()).map(|start| &zip[start..]).filter(|rest| rest.starts_with(b"PK\x01\x02"));
-    headers.filter_map(|header| {
-        let length = usize::from(u16::from_le_bytes([*header.get(28)?, *header.get(29)?]));
-        str::from_utf8(header.get(46..46 + length)?).ok()
-    })
 }
 
 fn server_version(jar: &Path) -> Option<&str> {

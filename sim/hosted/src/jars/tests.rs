@@ -1,3 +1,4 @@
+use super::patches::REPLACED;
 use super::*;
 
 const OFFLINE: Fetching = Fetching { is_offline: true, progress: |_| {} };
