@@ -1,11 +1,13 @@
 //! The parts of a report that concern Kafka's own code (`--kafka-jars`).
 
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use faultline_analysis::checks::checker::CheckResults;
 use faultline_analysis::checks::exception::Exception;
 use faultline_scenario::Scenario;
 use faultline_scenario::extras::kafka_code;
+use faultline_scenario::hosted::whole;
 pub use faultline_scenario::hosted::whole::is_whole;
 use faultline_scenario::not_simulated::first_few;
 use serde::Serialize;
@@ -93,10 +95,15 @@ pub fn require_jars(scenario: &Scenario) -> Result<(), String> {
         return Ok(());
     }
     Err(format!(
-        "{} runs Kafka's own code (`kafka_code`), so it needs {FLAG} DIR, which these commands of `sim` take: {}",
+        "{} runs Kafka's own code (`kafka_code`), so it needs {FLAG} JARS, which these commands of `sim` take: {}",
         scenario.name,
         COMMANDS.join(", ")
     ))
+}
+
+/// Returns the directory for the logs of whole Kafka that belong to a replay file.
+pub fn logs_next_to(replay: &Path) -> PathBuf {
+    replay.with_extension("logs")
 }
 
 /// The division of a run into Kafka's code and models.
@@ -106,6 +113,14 @@ pub struct Code {
     patches: Vec<String>,
     controllers: bool,
     replication: bool,
+    /// Whether all of Kafka ran. Otherwise the frozen adapters did.
+    whole: bool,
+    /// The programs of whole Kafka that ran.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    programs: Vec<&'static str>,
+    /// The differences between whole Kafka in the simulation and on real hosts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    changed: Vec<String>,
     not_checked: Vec<&'static str>,
 }
 
@@ -114,21 +129,55 @@ impl Code {
     pub fn of(scenario: &Scenario) -> Option<Self> {
         let kafka = &scenario.cluster.kafka;
         let code = kafka_code(kafka)?;
-        let mut not_checked = vec!["disk space"];
-        if code.replication {
-            not_checked.extend(["the duration of log recovery", "a broker's liveness after its clock steps back"]);
-        }
-        Some(Self {
-            version: GIVEN.get().map_or(&kafka.version, |given| &given.version).clone(),
+        let release = code.whole.as_ref().map_or(&kafka.version, |whole| &whole.release);
+        let mut described = Self {
+            version: GIVEN.get().map_or(release, |given| &given.version).clone(),
             patches: GIVEN.get().map(|given| given.patches.clone()).unwrap_or_default(),
             controllers: code.controllers,
             replication: code.replication,
-            not_checked,
-        })
+            whole: code.whole.is_some(),
+            programs: Vec::new(),
+            changed: Vec::new(),
+            not_checked: Vec::new(),
+        };
+
+        if described.whole {
+            described.programs = programs(scenario);
+            described.changed = changes(scenario, release);
+            described.not_checked.push("what was not observed, such as the state inside a server");
+        } else {
+            described.not_checked.push("disk space");
+            if code.replication {
+                described.not_checked.push("the duration of log recovery");
+                described.not_checked.push("a broker's liveness after its clock steps back");
+            }
+        }
+        Some(described)
+    }
+
+    /// Returns whether all of Kafka ran.
+    pub const fn is_whole(&self) -> bool {
+        self.whole
     }
 
     /// Returns the lines of the first block.
     pub fn lines(&self) -> Vec<String> {
+        let mut lines = if self.whole { self.lines_of_whole() } else { self.lines_of_adapters() };
+        if !self.patches.is_empty() {
+            lines.insert(1, format!("Patched: {}.", files(&self.patches)));
+        }
+        lines.push(format!("Not checked: {}.", self.not_checked.join("; ")));
+        lines
+    }
+
+    fn lines_of_whole(&self) -> Vec<String> {
+        vec![
+            format!("Whole Kafka {} ran on JDK 25: {}.", self.version, self.programs.join(", ")),
+            format!("Changed: {}.", self.changed.join("; ")),
+        ]
+    }
+
+    fn lines_of_adapters(&self) -> Vec<String> {
         const CONTROLLERS: &str = "the controllers (Raft client, metadata log, network client, QuorumController)";
         const REPLICATION: &str = "replication (ReplicaManager, logs, fetchers)";
         const REST: &str = "the rest of each broker, the coordinators with their topics, and the clients";
@@ -138,14 +187,40 @@ impl Code {
             (false, _) => (REPLICATION.to_owned(), format!("the controllers, {REST}")),
         };
 
-        let mut lines = vec![format!("Kafka {} ran {hosted}.", self.version)];
-        if !self.patches.is_empty() {
-            lines.push(format!("Patched: {}.", files(&self.patches)));
-        }
-        lines.push(format!("Models ran {models}."));
-        lines.push(format!("Not checked: {}.", self.not_checked.join("; ")));
-        lines
+        vec![
+            format!("Kafka {} ran {hosted}.", self.version),
+            format!("Models ran {models}."),
+            "These adapters are frozen at Kafka 4.4. Whole Kafka did not run.".to_owned(),
+        ]
     }
+}
+
+/// Lists the kinds of programs in a run of whole Kafka.
+fn programs(scenario: &Scenario) -> Vec<&'static str> {
+    let clusters = Vec::from_iter(scenario.cluster_ids().map(|id| scenario.seen_from(id).cluster));
+    let mut programs = vec!["brokers"];
+    if clusters.iter().any(|cluster| cluster.kafka.is_kraft()) {
+        programs.push("KRaft controllers");
+    }
+    if clusters.iter().any(|cluster| !cluster.kafka.is_kraft()) {
+        programs.push("ZooKeeper");
+    }
+    if !scenario.mirrors.is_empty() {
+        programs.push("MirrorMaker 2");
+    }
+    programs.push("Java clients");
+    programs
+}
+
+/// Lists how whole Kafka of `release` differs from the real thing in a scenario.
+fn changes(scenario: &Scenario, release: &str) -> Vec<String> {
+    let mut changes = vec!["threads switch only when they block, and computation takes no time".to_owned()];
+    changes.extend(whole::substitutes(scenario, release));
+    let rules = &scenario.cluster.kafka.version;
+    if rules != release {
+        changes.push(format!("the invariants follow the rules of {rules}, the nearest modelled release"));
+    }
+    changes
 }
 
 /// Lists the first few jars and classes. An inner class counts as part of its outer class.

@@ -1,4 +1,5 @@
-//! `--kafka-jars` with shell scripts in place of a JDK. `tests/external/hosted/commands.py` runs Kafka's real code.
+//! `--kafka-jars` with shell scripts in place of a JDK and Maven. There is no JDK 25, so the frozen adapters run.
+//! `tests/external/hosted/commands.py` runs Kafka's real code.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -61,7 +62,9 @@ impl Sandbox {
 
     fn command(&self, line: &str) -> Command {
         let mut command = command(self.path());
-        for (variable, directory) in [("JAVA_HOME", "jdk"), ("XDG_CACHE_HOME", "cache"), ("TMPDIR", "tmp")] {
+        for (variable, directory) in
+            [("JAVA_HOME", "jdk"), ("FAULTLINE_JDK", "jdk"), ("XDG_CACHE_HOME", "cache"), ("TMPDIR", "tmp")]
+        {
             command.env(variable, self.path().join(directory));
         }
         command.args(line.split_whitespace());
@@ -102,9 +105,13 @@ fn wait_until(condition: impl Fn() -> bool) {
 #[test]
 fn what_cannot_be_hosted_is_refused_before_java_is_needed() {
     let sandbox = Sandbox::without_jdk();
-    write(sandbox.path(), "old/kafka_2.13-3.9.1.jar", "PK\x05\x06");
+    write(sandbox.path(), "old/kafka_2.13-2.7.2.jar", "PK\x05\x06");
     for (line, expected) in [
-        ("run --kafka-jars old", "has Kafka 3.9.1"),
+        ("run --kafka-jars old", "has Kafka 2.7.2"),
+        ("run --offline --kafka-jars 3.9.1", "--offline forbids fetching it"),
+        ("replay a.flt --offline --kafka-jars 3.9.1", "--offline forbids fetching it"),
+        ("run --kafka-log-level LOUD", "expected INFO, DEBUG or TRACE"),
+        ("run --set kafka_code=whole", "is not a JDK 25"),
         ("run --kafka-jars missing", "cannot be read"),
         ("run stretch-cluster", "no ZooKeeper mode"),
         ("fuzz stretch-cluster", "no ZooKeeper mode"),
@@ -115,6 +122,26 @@ fn what_cannot_be_hosted_is_refused_before_java_is_needed() {
     ] {
         assert_refused(&sandbox.hosted(line), expected);
     }
+}
+
+#[test]
+fn a_release_is_fetched_once_and_only_as_a_whole() {
+    let sandbox = Sandbox::with_jdk("17", THROWS);
+    let run = |maven: &str| {
+        write(sandbox.path(), "bin/mvn", format!("#!/bin/sh\n{maven}\n"));
+        fs::set_permissions(sandbox.path().join("bin/mvn"), fs::Permissions::from_mode(0o755)).unwrap();
+        let path = format!("{}:/usr/bin:/bin", sandbox.path().join("bin").display());
+        sandbox.command("run light.yaml --kafka-jars 4.4.0").env("PATH", path).output().unwrap()
+    };
+    let copies = r#"cp -R "$JAVA_HOME/../libs" jars"#;
+    let fails = format!("{copies}; echo '[ERROR] Could not find artifact org.apache.kafka:x:jar:1 in central'; exit 1");
+
+    assert_refused(&run(&fails), "do not have org.apache.kafka:x:jar:1");
+    assert_contains(&errors(&run(copies)), &["fetching Kafka 4.4.0 with Maven"]);
+    assert_contains(&assert_exit(&run(&fails), 1), &["--kafka-jars 4.4.0"]);
+
+    fs::remove_file(sandbox.path().join("cache/faultline/releases/kafka-4.4.0/kafka-raft-4.4.0.jar")).unwrap();
+    assert_refused(&run(copies), "kafka-raft-4.4.0.jar is damaged or missing");
 }
 
 #[test]
@@ -171,6 +198,9 @@ fn an_exception_is_a_violation_in_every_command() {
         assert!(!printed.contains("guest") && !printed.contains("expectation"), "{printed}");
     }
     assert_contains(&fs::read_to_string(sandbox.path().join("a.kafka.log")).unwrap(), &["ERROR Fake: gave up"]);
+    let output = sandbox.hosted("run light.yaml");
+    assert_contains(&errors(&output), &["the adapters, frozen at Kafka 4.4, run in place of whole Kafka"]);
+    assert_contains(&assert_exit(&output, 1), &["These adapters are frozen at Kafka 4.4"]);
 
     assert_exit(&sandbox.hosted("report a.flt -o a.html"), 1);
     assert_contains(&fs::read_to_string(sandbox.path().join("a.html")).unwrap(), &parts);

@@ -78,7 +78,11 @@ const INPUTS: [&str; 13] = [
     "task",
 ];
 /// Output options that no row covers, each with the reason.
-const EXEMPT: [(&str, &str); 5] = [
+const EXEMPT: [(&str, &str); 9] = [
+    (" kafka-logs", "it is the option of `run`"),
+    ("run kafka-logs", "it needs Java, and writes each log with the common writer"),
+    ("replay kafka-logs", "it is the option of `run`"),
+    ("explain kafka-logs", "it is the option of `run`"),
     ("audit credentials", "it is the option of `serve`"),
     (" journal", "it needs an experiment, which only `run` takes"),
     ("audit out-dir", "an application's audit refuses a directory that is not empty"),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use faultline_engine::kernel::Observer;
 use faultline_record::record::{Checkpoint, Record};
-use faultline_report::hosted::is_hosted;
+use faultline_report::hosted::{is_hosted, is_whole};
 pub use faultline_report::recording::Guarded;
 use faultline_report::result::answer::Metrics;
 use faultline_report::result::gates::Gates;
@@ -19,6 +19,7 @@ use faultline_scenario::schedule::Schedule;
 use faultline_scenario::swarm::Case;
 use serde::{Deserialize, Serialize};
 
+use super::repeats;
 use super::scored::ScoredCase;
 
 /// Result of a case; one line of `results.jsonl`.
@@ -57,7 +58,7 @@ impl CaseResult {
     }
 }
 
-/// The failure of a case whose guests behaved differently when it was repeated.
+/// The failure of a case whose guests, or whole Kafka, behaved differently when it was repeated.
 pub const NOT_REPRODUCIBLE: &str = "guest.not-reproducible";
 
 /// The failure of a case.
@@ -214,7 +215,7 @@ pub(super) fn score(
         }
         Err(panicked) => (panicked.outcome(checkpoints.last().copied()), 0, Vec::new()),
     };
-    let failure = outcome.violation.as_ref().map(|violation| Failure {
+    let mut failure = outcome.violation.as_ref().map(|violation| Failure {
         law: violation.law.clone(),
         at_ns: violation.at.as_ns(),
         signature: violation.signature(),
@@ -222,20 +223,30 @@ pub(super) fn score(
         faults: case.schedule.faults.len(),
         replay: None,
     });
-    let is_suspect = failure.is_some() && finished.is_ok() && !case.scenario.guests.is_empty();
-    let make = || Run::new(case.scenario.clone(), case.seeds, &case.schedule);
-    let difference = is_suspect.then(|| determinism::confirm(&make, &outcome)).flatten();
-    let failure = failure.map(|failure| match &difference {
-        Some(difference) => {
-            let invariant = NOT_REPRODUCIBLE.to_owned();
-            let what = difference.trim_end().to_owned();
-            Failure { law: invariant, what, signature: String::new(), ..failure }
-        }
-        None => failure,
-    });
     if let (Some(gates), Ok((_, Some(card)))) = (gates, &finished) {
         gates.record(&mut outcome, &card.metrics, &card.more);
     }
+
+    let difference = if finished.is_err() {
+        None
+    } else if is_whole(&case.scenario) {
+        repeats::check(number, case, &outcome, &checkpoints)
+    } else if failure.is_some() && !case.scenario.guests.is_empty() {
+        determinism::confirm(&|| Run::new(case.scenario.clone(), case.seeds, &case.schedule), &outcome)
+    } else {
+        None
+    };
+    if let Some(difference) = &difference {
+        failure = Some(Failure {
+            law: NOT_REPRODUCIBLE.to_owned(),
+            at_ns: failure.map_or(outcome.ended.as_ns(), |failure| failure.at_ns),
+            what: difference.trim_end().to_owned(),
+            signature: String::new(),
+            faults: case.schedule.faults.len(),
+            replay: None,
+        });
+    }
+
     let (metrics, more) = finished.ok().and_then(|(_, card)| card).map(|it| (Box::new(it.metrics), it.more)).unzip();
     let result = CaseResult {
         seed: number,

@@ -34,6 +34,7 @@ pub mod own;
 #[cfg(not(target_family = "wasm"))]
 pub mod pool;
 pub mod reduced;
+pub mod repeats;
 #[cfg(feature = "cli")]
 pub mod report;
 pub mod scored;

@@ -18,13 +18,14 @@ use crate::options::cut::CutArgs;
 use crate::options::gate;
 use crate::options::invocation::Invocation;
 use crate::options::plan::{Selection, Source};
+use crate::output::kafka_log::{self, KafkaLog};
 use crate::output::reruns;
 use crate::{Exit, Failure, guests, output};
 
 /// Arguments of `sim explain`.
 #[derive(Debug, Args)]
 #[command(args = gate::of_one_run())]
-#[command(arg = crate::options::kafka_jars::flag())]
+#[command(arg = crate::options::kafka_jars::flag(), args = kafka_log::flags())]
 pub struct ExplainArgs {
     /// A replay file, a built-in scenario, or a scenario file.
     #[arg(required_unless_present_any = ["cluster", "server_properties", "mm2_properties"])]
@@ -68,7 +69,12 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
     gate::check(&gates, &plan.scenario)?;
     let budget = reruns::budget(Budget::THOROUGH)?;
 
-    let mut explanation = Explanation::run(&plan, &gates, print::finish);
+    let mut log = KafkaLog::new(&plan, invocation)?;
+    let mut explanation = log.collect(|| Explanation::run(&plan, &gates, print::finish));
+    let saved_log = log.save(match &source {
+        Source::Recording(file) => Some(file.path.as_ref()),
+        Source::Scenario(..) => None,
+    });
     let Explanation { finished, checkpoints, result, .. } = &explanation;
     let page = match &source {
         Source::Recording(file) => {
@@ -106,6 +112,9 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
     let (needed, interrupted) = needed(&explanation, plan.schedule.faults.len(), args.jobs)?;
     write!(out, "{}", explanation.faults_and_events(&traces, needed.as_ref()))?;
     write!(out, "\nWhat next\n{}", text::next_step("HTML report", &page))?;
+    if let Some(saved) = saved_log {
+        write!(out, "{}", text::next_step(log.label(), &saved))?;
+    }
     let has_failed = explanation.violation().is_some() && !args.exit_zero;
     Ok(interrupted.unwrap_or(if has_failed { Exit::Broken } else { Exit::Clean }))
 }

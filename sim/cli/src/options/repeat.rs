@@ -10,6 +10,7 @@ use super::gate::{ALLOW, DENY, GateArgs, MAX_MIRROR_LAG, MAX_OUTAGE_OUTSIDE};
 use super::invocation::Invocation;
 use crate::commands::run::print::OutputFlags;
 use crate::input::STANDARD_INPUT;
+use crate::output::kafka_log;
 
 /// Returns the ids of the options of `T`.
 pub(crate) fn ids<T: Args>() -> Vec<String> {
@@ -31,8 +32,8 @@ impl RepeatCommand {
     pub(crate) fn run(chosen: &[String], invocation: &Invocation) -> Self {
         let output_flags = OutputFlags::augment_args(Command::new(""));
         let output_flags = output_flags.get_arguments().map(|option| option.get_id().as_str());
-        let all_but: Vec<_> =
-            output_flags.chain(["seed", "start_up_seed", "record", "journal", "result", "check_determinism"]).collect();
+        let of_one_call = ["seed", "start_up_seed", "record", "journal", "result", "check_determinism"];
+        let all_but: Vec<_> = output_flags.chain(of_one_call).chain([kafka_log::DIRECTORY, kafka_log::LEVEL]).collect();
         Self([&["run".to_owned()], chosen, &invocation.typed.options::<RunFlags>(&all_but)].concat())
     }
 

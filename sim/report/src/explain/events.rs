@@ -16,6 +16,10 @@ use crate::travel::cause::{self, ExplainedViolation, Link};
 
 /// Returns the chain of inputs that led to a violation, since the first fault.
 pub(super) fn chain(plan: &Plan, violation: &RecordedViolation) -> Vec<Link> {
+    // Whole Kafka has no chain, and a run to its start would take seconds.
+    if crate::hosted::is_whole(&plan.scenario) {
+        return Vec::new();
+    }
     let mut run = plan.begin();
     let first = plan.schedule.faults.iter().map(|timed| run.start() + timed.at).min();
     let until = first.map_or(run.start(), |first| first.min(violation.at));

@@ -22,7 +22,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::budget::{Budget, Untested};
 use super::{allowance, harms};
-use crate::hosted::is_hosted;
+use crate::hosted::{is_hosted, is_whole};
 use crate::plan::Plan;
 use crate::result::RunResult;
 use crate::result::answer::Status;
@@ -132,6 +132,10 @@ pub fn suspect_of_hosted(hosted: &Plan, invariant: &str) -> Option<String> {
 
 /// Names a known bug of the parts that a hosted run leaves to the models. Only those have flags.
 fn suspect_in_modelled_parts(hosted: &Plan, invariant: &str) -> Option<String> {
+    if is_whole(&hosted.scenario) {
+        return None;
+    }
+
     let mut budget = Budget::THOROUGH;
     let mut passes_without = |bugs: &[Defect]| {
         let rerun = budget.run(0, || begin_without(hosted, bugs), &mut |_: &Observed| {});

@@ -139,6 +139,11 @@ pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
         all.push("Confluent Server itself: observers follow its documentation, and were not validated".to_owned());
     }
 
+    // The remaining gaps are those of the models.
+    if crate::hosted::is_whole(scenario) {
+        return all;
+    }
+
     let gaps = |one: Scenario| match &one.applications {
         None if !one.has_cluster() => Vec::new(),
         None if !one.has_real_clients() => {

@@ -43,6 +43,7 @@ use faultline_scenario::workload::{TopicSpec, Workload};
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::defect::Defects;
 use faultline_types::kafka::dynamic_config::MIN_ISR;
+use faultline_types::kafka::hosted::KafkaCode;
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -176,6 +177,7 @@ pub fn members(cluster: &Cluster) -> String {
                 standby => format!(" with {standby} on standby"),
             },
             match kafka_code(&cluster.kafka) {
+                Some(KafkaCode { whole: Some(whole), .. }) => format!("Kafka {}", whole.release),
                 Some(_) if cluster.kafka.version == FIXED => "Kafka's code and idealised models".to_owned(),
                 _ => release("Kafka", &cluster.kafka.version, cluster.kafka.defects),
             }
@@ -213,6 +215,8 @@ fn cluster(scenario: &Scenario, sites: &str) -> String {
     let defects: Vec<_> = cluster.kafka.defects.union(cluster.zookeeper.defects).iter().map(|bug| bug.word()).collect();
     match defects.len() {
         0 => {}
+        // The flags are those of the release, whose bugs are in its jars.
+        _ if hosted::is_whole(scenario) => {}
         all if hosted::is_hosted(scenario) => {
             let _ = writeln!(out, "bugs       {}, with no effect on Kafka's own code", many(all as u64, "bug flag"));
         }

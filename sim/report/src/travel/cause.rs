@@ -51,6 +51,10 @@ pub enum ExplainedViolation {
 /// Returns the chain from the current state of `run` to the first event of the kind given by `violation`. The chain is
 /// empty if no step causes the event, as when an invariant is checked at a deadline or at the end of the run.
 pub fn of_violation(run: Run, violation: ExplainedViolation) -> Vec<Link> {
+    // The threads of whole Kafka handle an input in a later step, so the steps do not show what caused what.
+    if crate::hosted::is_whole(run.scenario()) {
+        return Vec::new();
+    }
     let chain = Steps::up_to(violation, run.clone()).chain();
     links(run, &chain)
 }

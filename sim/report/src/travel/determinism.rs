@@ -13,7 +13,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 use faultline_engine::kernel::Simulation;
 use faultline_engine::kernel::trace::{TraceEntry, What};
-use faultline_record::record::Outcome;
+use faultline_record::record::{Checkpoint, Outcome};
 use faultline_run::run::Run;
 use faultline_types::id::{ConnId, ProcessId};
 use faultline_types::observation::Observed;
@@ -22,6 +22,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::board::moment;
 use super::event_text::{self, Names};
+use crate::hosted::is_whole;
 use crate::result::gates::is_gate;
 
 /// Length of the intervals in which runs are compared.
@@ -336,6 +337,12 @@ const GUEST_SUSPECTS: [&str; 5] = [
     "statics, which outlive a restart and are shared by all guests and runs; use with_shared()",
 ];
 
+/// The usual causes of nondeterminism in whole Kafka.
+const JVM_SUSPECTS: [&str; 2] = [
+    "a clock, a source of randomness or a thread of the JDK that Faultline's runtime does not control",
+    "a native library, or an option in FAULTLINE_JVM_OPTIONS",
+];
+
 /// Runs twice and returns whether the runs are identical, with a description of the result.
 pub fn check_run(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, String) {
     let run = make();
@@ -348,6 +355,9 @@ pub fn check_run(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, Str
                  {fingerprint:016x}\n"
             ),
         ),
+        Diagnosis::Parted(difference) if is_whole(run.scenario()) => {
+            (false, describe(&difference, run.start(), name, &JVM_SUSPECTS))
+        }
         Diagnosis::Parted(difference) if run.deployment().guests().any(|(id, _)| Some(id) == difference.process()) => {
             (false, describe(&difference, run.start(), name, &GUEST_SUSPECTS))
         }
@@ -365,12 +375,7 @@ pub fn check_run(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, Str
 /// models, guests may not be deterministic, and then a failure cannot be replayed, explained or shrunk.
 pub fn confirm(make: &(impl Fn() -> Run + Sync), first: &Outcome) -> Option<String> {
     let second = make().finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())).outcome;
-    // The description of a violation may contain addresses or real times, which do not affect the run.
-    let result = |outcome: &Outcome| {
-        let id = outcome.violation.as_ref().map(|violation| violation.law.clone());
-        (outcome.fingerprint, id.filter(|id| !is_gate(id)))
-    };
-    if result(first) == result(&second) {
+    if is_same(first, &second) {
         return None;
     }
 
@@ -379,6 +384,43 @@ pub fn confirm(make: &(impl Fn() -> Run + Sync), first: &Outcome) -> Option<Stri
         (true, _) if first.violation.is_some() && second.violation.is_none() => passed_when_repeated(),
         (true, _) => format!("NOT DETERMINISTIC: the run differed when it was repeated\n{}", suspects(&GUEST_SUSPECTS)),
     })
+}
+
+/// Compares two runs of whole Kafka, each given by its outcome and checkpoints, and names their first difference if they
+/// have one. That takes two further runs, since checkpoints hold no events.
+pub fn locate(
+    make: &(impl Fn() -> Run + Sync),
+    (first, earlier): (&Outcome, &[Checkpoint]),
+    (second, later): (&Outcome, &[Checkpoint]),
+) -> Option<String> {
+    if is_same(first, second) {
+        return None;
+    }
+
+    let agreed = earlier.iter().zip(later).take_while(|(one, other)| one == other).last();
+    let (events, at) = agreed.map_or((0, Instant::ZERO), |(checkpoint, _)| (checkpoint.events, checkpoint.at));
+    let summary = format!(
+        "fingerprint {:016x} became {:016x} when the run was repeated; the first {events} events, up to {}, match",
+        first.fingerprint,
+        second.fingerprint,
+        moment(at, make().start())
+    );
+    Some(match check_run(make, Instant::MAX) {
+        (false, difference) => format!("{difference}  {summary}\n"),
+        (true, _) => format!(
+            "NOT DETERMINISTIC: {summary}\n  Two further runs were identical, so the event itself is unknown.\n{}",
+            suspects(&JVM_SUSPECTS)
+        ),
+    })
+}
+
+fn is_same(first: &Outcome, second: &Outcome) -> bool {
+    // The description of a violation may contain addresses or real times, which do not affect the run.
+    let result = |outcome: &Outcome| {
+        let id = outcome.violation.as_ref().map(|violation| violation.law.clone());
+        (outcome.fingerprint, id.filter(|id| !is_gate(id)))
+    };
+    result(first) == result(second)
 }
 
 /// Describes a run with guests that failed once, although two repetitions were identical and passed.

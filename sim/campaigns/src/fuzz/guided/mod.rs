@@ -116,7 +116,7 @@ pub fn run_scored<R: Runner, E>(
             .filter_map(|(planned, trace)| {
                 let Planned { number, case, parent } = planned;
                 let explicit = case.schedule.written_into(&case.scenario);
-                let jars = if is_hosted(&explicit) { " --kafka-jars DIR" } else { "" };
+                let jars = if is_hosted(&explicit) { " --kafka-jars JARS" } else { "" };
                 let flags = format!("{}{jars}", case.seeds.flags());
                 let is_new = corpus.add(Found { number, parent, case, trace });
                 is_new.then(|| (number, format!("# Run it with `sim run FILE {flags}`.\n{}", explicit.to_yaml())))

@@ -27,6 +27,7 @@ use super::ending::{CANNOT_JUDGE, Ending};
 use crate::fuzz::case::NOT_REPRODUCIBLE;
 use crate::fuzz::findings::Group;
 use crate::fuzz::measured::{Spread, causes, count_causes};
+use crate::fuzz::repeats;
 use crate::fuzz::scored::{ScoredCase, describe};
 
 /// The noun for a case whose faults are generated.
@@ -526,8 +527,22 @@ impl<'a> Impacts<'a> {
     pub fn closing(&self) -> String {
         let mut out = String::new();
         rows(&mut out, "Code", self.covered.code.iter().flat_map(Code::lines));
+        rows(&mut out, "Repeated", self.repeated().map(|count| self.describe_repeats(count)));
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
         out
+    }
+
+    /// Counts the cases that ran twice; `None` unless the campaign ran whole Kafka.
+    pub(super) fn repeated(&self) -> Option<u64> {
+        self.covered.code.as_ref().filter(|code| code.is_whole())?;
+        Some(self.results.values().filter(|case| repeats::was_repeated(case)).count() as u64)
+    }
+
+    fn describe_repeats(&self, count: u64) -> String {
+        let all = many(self.results.len() as u64, self.ending.one);
+        let rule = format!("every failure, and every {}th seed", repeats::SAMPLE);
+        let result = if count == 0 { "" } else { ", with equal fingerprints" };
+        format!("{count} of {all} ran twice ({rule}){result}.")
     }
 
     /// Formats the table of figures.

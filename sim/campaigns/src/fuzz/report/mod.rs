@@ -18,7 +18,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use faultline_analysis::timeline::many;
-use faultline_report::hosted::{Code, is_hosted};
+use faultline_report::hosted::{Code, is_hosted, logs_next_to};
 use faultline_report::recording::shrinking::beyond_real_hosts;
 use faultline_report::result::class::Classification;
 use faultline_report::result::failure::is_limit;
@@ -330,6 +330,10 @@ fn write_group(out: &mut String, report: &Report<'_>, group: &Group, dir: Option
     if let Some(file) = group.replay.as_deref() {
         let file = dir.map_or_else(|| file.to_owned(), |dir| dir.join(file).display().to_string());
         let _ = writeln!(out, "  replay  {}", command(["replay", &file]));
+        let logs = logs_next_to(Path::new(&file));
+        if report.impacts.repeated().is_some() && logs.is_dir() {
+            let _ = writeln!(out, "  logs    {}", logs.display());
+        }
         if minimal.is_none_or(|minimal| minimal.is_cut_short) {
             let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
         }
@@ -429,6 +433,9 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
     if let Some(code) = &impacts.covered.code {
         value["kafka_code"] = json!(code);
         value["kafka_code"]["jars"] = json!(super::hosted::code(spec).map(|code| code.jars));
+    }
+    if let Some(count) = impacts.repeated() {
+        value["kafka_code"]["repeated"] = json!(count);
     }
     format!("{value:#}\n")
 }

@@ -23,12 +23,12 @@ use faultline_report::text::summary::Summary;
 use faultline_report::{hosted, text};
 use faultline_run::guard::PANIC;
 use faultline_run::run::{Finished, Run};
-use faultline_scenario::Seeds;
 use faultline_scenario::extras::kafka_code;
 use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_validation::bridge::recurrence::{Answer, Expected, look_for};
 use serde_json::json;
 
+use super::seeds;
 use crate::commands::run::print;
 use crate::options::args::Format;
 use crate::options::invocation::Invocation;
@@ -36,10 +36,7 @@ use crate::options::kafka_jars::absent_bugs;
 use crate::output::kafka_log::KafkaLog;
 use crate::{Exit, Failure, output};
 
-/// Number of seeds to try. A fault that must hit the leader among three brokers misses in all of them 4 % of the time.
-const SEEDS: u64 = 8;
-
-/// Prepares the jars, tries all seeds and prints the answer. Returns `None` if the file can be replayed as it is.
+/// Prepares the jars, tries the seeds and prints the answer. Returns `None` if the file can be replayed as it is.
 pub(super) fn report(
     file: &ReplayFile,
     format: Format,
@@ -47,7 +44,12 @@ pub(super) fn report(
     invocation: &Invocation,
 ) -> Result<Option<Exit>, Failure> {
     let Some(plan) = prepare(file, 1, invocation)? else { return Ok(None) };
-    let mut trial = Trial::run(file, &plan, invocation, |_| false)?;
+    // Each seed takes seconds on whole Kafka, and one failure is proof enough.
+    let is_enough: fn(&Attempt) -> bool = match hosted::is_whole(&plan.scenario) {
+        true => |attempt| attempt.is_exact && attempt.violation().is_some(),
+        false => |_| false,
+    };
+    let mut trial = Trial::run(file, &plan, invocation, is_enough)?;
     let saved = trial.save(file);
     let path = saved.as_ref().ok().map(|saved| saved.path.as_str());
     let log_file = trial.shown.log.save(path.map(Path::new));
@@ -165,16 +167,21 @@ impl Trial {
         let mut tried = 1;
         let mut reproduced = u64::from(shown.answer == Answer::Reproduced);
 
-        while tried < SEEDS && !is_enough(&shown) {
-            // The warm-up decides which servers lead, so its seed varies too.
-            let [start_up, faults] = [plan.seeds.start_up, plan.seeds.faults].map(|seed| seed.wrapping_add(tried));
-            let attempt =
-                Attempt::new(&Plan { seeds: Seeds { start_up, faults }, ..plan.clone() }, &expected, invocation)?
-                    .compared_with(effect.as_ref());
+        let is_whole = hosted::is_whole(&plan.scenario);
+        let mut planned = seeds::USUAL;
+        while tried < planned && !is_enough(&shown) {
+            if is_whole {
+                output::print_stderr(format_args!("note: trying seed {} of up to {planned}", tried + 1));
+            }
+            let attempt = Attempt::new(&seeds::shifted(plan, tried), &expected, invocation)?;
+            let attempt = attempt.compared_with(effect.as_ref());
             tried += 1;
             reproduced += u64::from(attempt.answer == Answer::Reproduced);
             if attempt.rank() > shown.rank() {
                 shown = attempt;
+            }
+            if is_whole && tried == seeds::USUAL && reproduced == 0 && shown.answer != Answer::NotObservable {
+                planned = seeds::deserved(file, &expected);
             }
         }
 

@@ -1,6 +1,7 @@
 //! `sim replay`: repeats and verifies a recorded run.
 
 pub(crate) mod confirm;
+mod seeds;
 mod travel;
 
 use std::cell::RefCell;

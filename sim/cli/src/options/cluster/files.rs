@@ -93,10 +93,10 @@ impl ClusterArgs {
 
 /// Gives an import the user's properties that the models ignore, if it will run on whole Kafka.
 pub(super) fn keep_properties_for_jars(import: &mut Import, invocation: &Invocation) {
-    let selects_adapters = |pair: &String| {
-        pair.split_once('=').is_some_and(|(key, value)| key.trim().ends_with("kafka_code") && value.trim() != "whole")
-    };
-    if invocation.jars.given().is_some() && !invocation.typed.values("set").iter().any(selects_adapters) {
+    let settings = invocation.typed.values("set");
+    let mut pairs = settings.iter().filter_map(|pair| pair.split_once('='));
+    let chosen = pairs.rfind(|(key, _)| key.trim().ends_with("kafka_code")).map(|(_, code)| code.trim());
+    if invocation.jars.prepare_import(chosen) {
         faultline_import::keep_unmodelled_properties(import);
     }
 }

@@ -69,9 +69,11 @@ impl Teller<'_> {
     /// Describes a dropped expansion as forgotten. A rejected one looks the same, so the caller needs evidence that the
     /// controller accepted it.
     pub(super) fn forgotten(&self, partition: &PartitionHistory, dropped: Dropped) -> Option<Beat> {
-        // Without this bug, something else has dropped it. Kafka's own code has it whatever the flag says.
+        // Without this bug, something else has dropped it. Kafka 4.4 has it whatever the flag says.
         let has_bug = match kafka_code(&self.history.scenario.cluster.kafka) {
-            Some(code) if code.replication => !crate::hosted::has_patches(),
+            Some(code) if code.replication && crate::hosted::has_patches() => false,
+            // Whole Kafka has the flags of its release.
+            Some(code) if code.replication && code.whole.is_none() => true,
             _ => self.history.scenario.defects().has(Defect::ForgottenIsrExpansion),
         };
         if !has_bug {

@@ -42,7 +42,7 @@ impl Session {
     /// is an error, such as a full disk, the findings up to it are still reported.
     ///
     /// # Errors
-    /// No case was run.
+    /// No case was run, or whole Kafka was not deterministic.
     pub(crate) fn finish(
         mut self,
         ran: Result<(), Failure>,
@@ -52,7 +52,7 @@ impl Session {
     ) -> Result<Exit, Failure> {
         self.progress.clear();
         let stop = match ran {
-            Err(failure) if self.results.is_empty() => return Err(failure),
+            Err(failure) if self.results.is_empty() || self.has_diverged => return Err(failure),
             Err(_) => Stop::Error,
             Ok(()) if self.has_all_seeds() => Stop::LastSeed,
             Ok(()) if signal::has_arrived() => Stop::Signal,

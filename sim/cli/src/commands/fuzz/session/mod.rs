@@ -4,11 +4,13 @@ mod finish;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use faultline_analysis::timeline::many;
 use faultline_audit::Files;
+use faultline_campaigns::fuzz::case::NOT_REPRODUCIBLE;
 use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
 use faultline_campaigns::fuzz::report::notices;
@@ -18,6 +20,7 @@ use faultline_campaigns::fuzz::store::{Store, StoreError, keep_scored, lost_repl
 use faultline_campaigns::fuzz::{report, shards};
 use faultline_record::file::Context;
 use faultline_record::record::Record;
+use faultline_report::hosted::is_whole;
 use faultline_report::recording::builds;
 use faultline_report::rerun::Budget;
 use faultline_report::result::answer;
@@ -29,6 +32,8 @@ use super::progress::Progress;
 use super::repeat::Repeat;
 use super::resume::{self, Request};
 use crate::Failure;
+use crate::options::kafka_jars::NO_VERDICT;
+use crate::output::kafka_log::CampaignLogs;
 use crate::output::{self, advice, recording};
 use crate::stopwatch::Stopwatch;
 
@@ -76,6 +81,10 @@ pub(crate) struct Session {
     jobs: usize,
     /// The bounds on the reruns for fixes.
     budget: Budget,
+    /// The logs of the failures; `None` unless the campaign runs whole Kafka.
+    logs: Option<CampaignLogs>,
+    /// Whether a run of whole Kafka has differed from its repetition, which leaves the campaign without a verdict.
+    has_diverged: bool,
 }
 
 impl Session {
@@ -188,6 +197,8 @@ impl Session {
             has_coverage: base.has_cluster(),
             jobs,
             budget,
+            logs: is_whole(base).then(CampaignLogs::start).transpose()?,
+            has_diverged: false,
         };
         session.replace_stale_reports(outputs, spec)?;
         Ok(session)
@@ -204,11 +215,13 @@ impl Session {
 
     pub(crate) fn on_progress(&mut self, event: ScoredEvent, stop: &AtomicBool) -> Result<(), Failure> {
         if let ScoredEvent::Finished(mut result, record) = event {
+            self.check_determinism(&result)?;
             let kept = self.store.as_mut().map_or(Ok(()), |store| keep_scored(store, &mut result, record.as_deref()));
             // Apply the CI gates only after storing the result, so that the campaign can be resumed with other gates.
             result.enforce(&self.limits);
-            if self.store.is_none() {
-                self.hold(&result, record);
+            match &self.store {
+                Some(store) => self.save_logs(&result, store.folder()),
+                None => self.hold(&result, record),
             }
             if !self.untriaged.remove(&result.seed) {
                 self.ran = (self.ran.0 + 1, self.ran.1 + result.inputs);
@@ -227,12 +240,37 @@ impl Session {
         Ok(())
     }
 
+    /// Ends a campaign on whole Kafka at a case that was not repeated exactly. The case is not stored.
+    fn check_determinism(&mut self, result: &ScoredCase) -> Result<(), Failure> {
+        match &result.failure {
+            Some(failure) if self.logs.is_some() && failure.law == NOT_REPRODUCIBLE => {
+                self.has_diverged = true;
+                Err(Failure::Internal(anyhow::anyhow!("seed {}: {}\n{NO_VERDICT}", result.seed, failure.what)))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Moves the logs of a case next to its replay file in the output directory.
+    fn save_logs(&self, result: &ScoredCase, directory: &Path) {
+        let Some(logs) = &self.logs else { return };
+        match result.finding().and_then(|failure| failure.replay.as_ref()) {
+            Some(replay) => logs.save(result.seed, &directory.join(replay)),
+            None => logs.discard(result.seed),
+        }
+    }
+
     /// Keeps the recording of the smallest seed in each failure group.
     fn hold(&mut self, result: &ScoredCase, record: Option<Box<Record>>) {
         let (Some(failure), Some(record)) = (result.finding(), record) else { return };
         let key = (failure.law.clone(), failure.signature.clone());
-        if self.records.get(&key).is_none_or(|(seed, _)| result.seed < *seed) {
-            self.records.insert(key, (result.seed, record));
+        let dropped = if self.records.get(&key).is_none_or(|(seed, _)| result.seed < *seed) {
+            self.records.insert(key, (result.seed, record)).map(|(seed, _)| seed)
+        } else {
+            Some(result.seed)
+        };
+        if let (Some(logs), Some(seed)) = (&self.logs, dropped) {
+            logs.discard(seed);
         }
     }
 
@@ -248,6 +286,9 @@ impl Session {
             if let Err(error) = faultline_record::file::write_with_context(&name, &record, &context) {
                 missing.push(StoreError::from(error).into());
                 continue;
+            }
+            if let Some(logs) = &self.logs {
+                logs.save(seed, &name);
             }
             let result =
                 self.results.get_mut(&seed).and_then(|case| case.result.failure.as_mut().or(case.allowed.as_mut()));

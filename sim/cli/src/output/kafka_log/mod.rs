@@ -2,6 +2,8 @@
 //!
 //! Whole Kafka has a log for each process, in a directory. The adapters have one log for all.
 
+mod campaign;
+
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::{env, fs};
@@ -12,9 +14,10 @@ use faultline_hosted::with_kafka_log;
 use faultline_jvm::scratch::Scratch;
 use faultline_jvm::{Level, Logging, lock, with_logs};
 use faultline_record::file::write_whole;
-use faultline_report::hosted::is_whole;
+use faultline_report::hosted::{is_whole, logs_next_to as next_to};
 use faultline_report::plan::Plan;
 
+pub(crate) use self::campaign::CampaignLogs;
 use crate::options::invocation::Invocation;
 use crate::options::kafka_jars::{self, HEADING};
 use crate::{Failure, output};
@@ -23,6 +26,9 @@ use crate::{Failure, output};
 pub(crate) const DIRECTORY: &str = "kafka_logs";
 /// The id of `--kafka-log-level`.
 pub(crate) const LEVEL: &str = "kafka_log_level";
+
+/// The label of the logs of whole Kafka.
+const LOGS: &str = "Kafka's logs";
 
 /// The logs that are being written, and the directory that gets them if their JVM fails.
 static UNFINISHED: Mutex<Option<(PathBuf, PathBuf)>> = Mutex::new(None);
@@ -73,10 +79,9 @@ impl KafkaLog {
             return Err(Failure::Input("--kafka-log-level needs whole Kafka, and this run uses the adapters".into()));
         }
 
-        let scratch = is_whole(&plan.scenario).then(|| Scratch::new(&std::path::absolute(env::temp_dir())?));
         Ok(Self {
             text: String::new(),
-            scratch: scratch.transpose().map_err(|error| Failure::Input(format!("{error:#}; set TMPDIR")))?,
+            scratch: is_whole(&plan.scenario).then(scratch).transpose()?,
             levels,
             named: invocation.typed.values(DIRECTORY).pop().map(PathBuf::from),
             fallback: format!("{}-{}.logs", plan.scenario.name, plan.seeds.faults).into(),
@@ -100,7 +105,7 @@ impl KafkaLog {
 
     /// Returns the label of the saved logs in a report.
     pub(crate) fn label(&self) -> &'static str {
-        if self.scratch.is_some() { "Kafka's logs" } else { "Kafka's log" }
+        if self.scratch.is_some() { LOGS } else { "Kafka's log" }
     }
 
     /// Saves the logs if the run has a replay file or the user has asked for them, and returns their directory or file.
@@ -110,7 +115,7 @@ impl KafkaLog {
         let replay = replay.filter(|replay| replay.is_file());
         let saved = match &self.scratch {
             Some(scratch) => {
-                let usual = replay.map(|replay| replay.with_extension("logs"));
+                let usual = replay.map(next_to);
                 let asked = (!self.levels.is_empty()).then(|| self.fallback.clone());
                 copy_logs(&scratch.path, &self.named.clone().or(usual).or(asked)?)
             }
@@ -133,7 +138,13 @@ impl KafkaLog {
 pub(crate) fn rescue() -> Option<String> {
     let (scratch, directory) = lock(&UNFINISHED).take()?;
     fs::read_dir(&scratch).ok()?.next()?.ok()?;
-    copy_logs(&scratch, &directory).inspect_err(|error| warn("Kafka's logs", error)).ok()
+    copy_logs(&scratch, &directory).inspect_err(|error| warn(LOGS, error)).ok()
+}
+
+fn scratch() -> Result<Scratch, Failure> {
+    // The JVM has another working directory.
+    let parent = std::path::absolute(env::temp_dir())?;
+    Scratch::new(&parent).map_err(|error| Failure::Input(format!("{error:#}; set TMPDIR")))
 }
 
 fn warn(label: &str, error: &anyhow::Error) {

@@ -1,17 +1,19 @@
 //! `--kafka-jars`: runs Kafka's own code in place of the models.
 
+mod selection;
+
 use std::path::PathBuf;
 use std::sync::OnceLock;
+use std::sync::atomic::AtomicBool;
 
 use clap::{Arg, ArgAction, value_parser};
 use faultline_hosted::{Fetching, Hosting, Jars, RELEASE};
 use faultline_jvm::Tuning;
 use faultline_jvm::jdk::Jdk;
-use faultline_report::hosted::{FLAG, GivenJars, flags, is_whole, require_jars};
-use faultline_report::plan::Plan;
+use faultline_report::hosted::{FLAG, GivenJars, flags, is_whole};
 use faultline_report::text::command::quoted;
 use faultline_scenario::schedule::Schedule;
-use faultline_scenario::{Scenario, Seeds, hosted};
+use faultline_scenario::{Scenario, hosted};
 use faultline_types::defect::Defect;
 
 use super::invocation::Invocation;
@@ -23,6 +25,9 @@ pub(crate) const ID: &str = "kafka_jars";
 
 /// The section of `--help`.
 pub(crate) const HEADING: &str = "Kafka's own code";
+
+/// The last line of an error of the JVM or of its determinism.
+pub(crate) const NO_VERDICT: &str = "There is no verdict: this is neither a pass nor a bug of Kafka.";
 
 /// The default scenario with jars, since Kafka 4 has no ZooKeeper mode.
 const KRAFT_SCENARIO: &str = "three-zones";
@@ -61,6 +66,8 @@ pub(crate) struct KafkaJars {
     is_offline: bool,
     /// Whether the command runs many schedules.
     is_campaign: bool,
+    /// Whether an import, and not the user, has chosen whole Kafka for the scenario.
+    is_whole_implied: AtomicBool,
     hosting: OnceLock<Hosting>,
 }
 
@@ -111,43 +118,6 @@ impl KafkaJars {
         }
     }
 
-    /// Makes the scenario run on the jars, and notes on standard error what that changes. Without jars, it checks that
-    /// the scenario needs none.
-    pub(crate) fn host(&self, scenario: &mut Scenario) -> Result<(), Failure> {
-        // Generators leave out what cannot run, so any seed shows what is refused.
-        self.host_with(scenario, &|hosted| Plan::new(hosted.clone(), Seeds { start_up: 0, faults: 0 }).schedule)
-    }
-
-    /// Does the same for a scenario whose schedule `schedule_of` returns.
-    pub(crate) fn host_with(
-        &self,
-        scenario: &mut Scenario,
-        schedule_of: &dyn Fn(&Scenario) -> Schedule,
-    ) -> Result<(), Failure> {
-        let Some(jars) = &self.jars else { return require_jars(scenario).map_err(Failure::Input) };
-        if !scenario.cluster.has_kafka() {
-            return Err(Failure::Input(format!("{FLAG}: {} has no Kafka cluster", scenario.name)));
-        }
-
-        let asks_for_adapters = hosted::whole::asks_for_adapters(scenario);
-        let notes = if asks_for_adapters && jars.fit_adapters() {
-            hosted::host(scenario, jars.hashes.clone())
-        } else if let Some(why) = reason_for_adapters(scenario, jars, schedule_of) {
-            note(&format!("the adapters, frozen at Kafka {RELEASE}, run in place of whole Kafka, because {why}"));
-            hosted::host(scenario, jars.hashes.clone())
-        } else {
-            if asks_for_adapters {
-                note(&format!("whole Kafka runs, because `kafka_code` chooses adapters that fit only Kafka {RELEASE}"));
-            }
-            let hashes = self.of(scenario)?.unwrap_or(jars).hashes.clone();
-            hosted::whole::host(scenario, &jars.version, hashes)
-        };
-        for text in &notes {
-            note(text);
-        }
-        Ok(())
-    }
-
     /// Checks that Kafka's code supports a run, and then prepares for `jobs` JVMs. Without jars, it does nothing.
     pub(crate) fn start(&self, scenario: &Scenario, schedule: &Schedule, jobs: usize) -> Result<(), Failure> {
         let Some(given) = &self.jars else { return Ok(()) };
@@ -184,7 +154,9 @@ impl KafkaJars {
         let jdk = find_jdk().map_err(|error| error.context(format!("{FLAG} cannot run Kafka {}", jars.version)))?;
         jars.check_libraries()?;
         let tuning = if self.is_campaign { Tuning::ManyRuns } else { Tuning::FewRuns };
-        Ok(Hosting::whole(faultline_hosted::whole::install(jars, &jdk, jobs, tuning, note, abort)?))
+        // A check of determinism runs two at once, and they would take turns to repeat their past in one JVM. The second
+        // JVM of a job starts only then.
+        Ok(Hosting::whole(faultline_hosted::whole::install(jars, &jdk, 2 * jobs, tuning, note, abort)?))
     }
 
     fn fetching(&self) -> Fetching {
@@ -207,26 +179,6 @@ impl Drop for KafkaJars {
             Err(error) => output::print_stderr(format_args!("warning: cannot check that the patches ran: {error}")),
         }
     }
-}
-
-/// Returns why whole Kafka cannot run a scenario that the adapters can, which ran it before there was whole Kafka.
-fn reason_for_adapters(
-    scenario: &Scenario,
-    jars: &Jars,
-    schedule_of: &dyn Fn(&Scenario) -> Schedule,
-) -> Option<String> {
-    if !jars.fit_adapters() || is_whole(scenario) {
-        return None;
-    }
-    if let Err(error) = find_jdk() {
-        return error.to_string().lines().next().map(str::to_owned);
-    }
-
-    let (mut whole, mut adapted) = (scenario.clone(), scenario.clone());
-    hosted::whole::host(&mut whole, &jars.version, jars.hashes.clone());
-    let refusal = hosted::check(&whole, &schedule_of(&whole)).err()?;
-    hosted::host(&mut adapted, jars.hashes.clone());
-    hosted::check(&adapted, &schedule_of(&adapted)).is_ok().then_some(refusal)
 }
 
 fn find_jdk() -> anyhow::Result<Jdk> {
@@ -286,9 +238,7 @@ fn bad_set_up(error: &anyhow::Error) -> Failure {
 
 /// Ends the program after a JVM or the harness has failed.
 fn abort(error: &anyhow::Error) -> ! {
-    output::print_stderr(format_args!(
-        "error: {error:#}\nThere is no verdict: this is neither a pass nor a bug of Kafka."
-    ));
+    output::print_stderr(format_args!("error: {error:#}\n{NO_VERDICT}"));
     if let Some(directory) = kafka_log::rescue() {
         output::print_stderr(format_args!("Kafka's logs up to the error are in {directory}"));
     }
