@@ -1,0 +1,48 @@
+package java.lang;
+
+import jdk.internal.vm.Continuation;
+import jdk.internal.vm.annotation.ChangesCurrentThread;
+import jdk.internal.vm.annotation.DontInline;
+
+/** The kernel's access to the package-private members of {@link Thread}. */
+public final class SimulatedThreads {
+  private SimulatedThreads() {}
+
+  /** Returns the operating system's thread that runs the caller. */
+  public static Thread carrier() {
+    return Thread.currentCarrierThread();
+  }
+
+  /**
+   * Makes {@link Thread#currentThread} return a thread. It needs a method of its own: where the
+   * intrinsic was inlined, compiled code lost the stores before it.
+   */
+  @ChangesCurrentThread
+  @DontInline
+  public static void become(Thread carrier, Thread thread) {
+    carrier.setCurrentThread(thread);
+  }
+
+  /** Returns the continuation of a thread, or null. */
+  public static Continuation continuation(Thread thread) {
+    return thread.getContinuation();
+  }
+
+  /** Gives a new thread its continuation, and the seeds of its {@code ThreadLocalRandom}. */
+  public static void prepare(Thread thread, Continuation continuation, long seed, long probes) {
+    thread.setContinuation(continuation);
+    thread.threadLocalRandomSeed = seed;
+    thread.threadLocalRandomProbe = (int) probes | 1;
+    thread.threadLocalRandomSecondarySeed = (int) (probes >>> 32) | 1;
+  }
+
+  /** Passes an exception to the thread's handler. */
+  public static void dispatch(Thread thread, Throwable error) {
+    thread.dispatchUncaughtException(error);
+  }
+
+  /** Frees the thread-local values of a thread that has ended. */
+  public static void release(Thread thread) {
+    thread.clearReferences();
+  }
+}

@@ -1,0 +1,78 @@
+package jdk.internal.faultline;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.util.ArrayList;
+
+/** The writes to a file that are only in the page cache, with what undoes them. */
+final class DirtyFile {
+  /** The age at which Linux writes a file back ({@code vm.dirty_expire_centisecs}). */
+  private static final long EXPIRY = 30_000 * Scheduler.MILLISECOND;
+
+  /** A write at a true time, with the file's size before it and the bytes that it replaced. */
+  private record Write(long number, long at, long position, long length, long size, byte[] old) {}
+
+  /** A descriptor of its own, which follows the file through renames and the end of its process. */
+  private final RandomAccessFile file;
+
+  private final ArrayList<Write> writes = new ArrayList<>();
+
+  DirtyFile(String path) throws IOException {
+    file = new RandomAccessFile(path, "rw");
+  }
+
+  /** Records a write that is about to happen. Returns the bytes by which it grows the file. */
+  long record(long number, long position, long length) throws IOException {
+    writeBack();
+    long size = file.length();
+    byte[] old = new byte[(int) Math.clamp(size - position, 0, length)];
+    if (old.length > 0) {
+      file.seek(position);
+      file.readFully(old);
+    }
+    writes.add(new Write(number, Scheduler.now(), position, length, size, old));
+    return length - old.length;
+  }
+
+  /** Makes the writes up to and including {@code number} durable. */
+  void sync(long number) {
+    writes.removeIf(write -> write.number <= number);
+  }
+
+  /** Makes the writes durable that the kernel would have written back by now. */
+  void writeBack() {
+    while (!writes.isEmpty() && writes.getFirst().at + EXPIRY <= Scheduler.now()) {
+      long flushedAt = writes.getFirst().at + EXPIRY;
+      writes.removeIf(write -> write.at < flushedAt);
+    }
+  }
+
+  boolean isClean() {
+    return writes.isEmpty();
+  }
+
+  /**
+   * Undoes the writes as a power loss does. With a random stream, a prefix of them survives half of
+   * the time, and may end within an append. Returns whether any byte was lost.
+   */
+  boolean losePower(RandomStream random) throws IOException {
+    writeBack();
+    boolean keepsSome = random != null && !writes.isEmpty() && random.below(2) == 0;
+    int kept = keepsSome ? (int) random.below(writes.size() + 1) : 0;
+    for (int i = writes.size() - 1; i >= kept; i--) {
+      Write write = writes.get(i);
+      boolean isTorn = keepsSome && i == kept && write.position == write.size;
+      long size = write.size + (isTorn ? random.below(write.length) : 0);
+      // A later truncation has survived.
+      size = Math.min(size, file.length());
+      file.setLength(size);
+      file.seek(write.position);
+      file.write(write.old, 0, Math.clamp(size - write.position, 0, write.old.length));
+    }
+    return kept < writes.size();
+  }
+
+  void close() throws IOException {
+    file.close();
+  }
+}

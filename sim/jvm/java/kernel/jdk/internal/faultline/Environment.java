@@ -1,0 +1,13 @@
+package jdk.internal.faultline;
+
+/** The kernel's view of the link to the engine. */
+public interface Environment {
+  /** Returns whether a thread has had an effect that the engine must see before time passes. */
+  boolean hasEffects();
+
+  /** Handles the exit of a machine's process, none of whose threads will run again. */
+  void exited(Machine machine, int status);
+
+  /** Asks for an fsync, which {@link Disk#synced} completes. */
+  void requestSync(Machine machine, int token);
+}

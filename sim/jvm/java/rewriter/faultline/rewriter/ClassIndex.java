@@ -1,0 +1,183 @@
+package faultline.rewriter;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.reflect.AccessFlag;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/** The classes of a class path, and which of them have static fields for each process. */
+final class ClassIndex {
+  /** Libraries without state that matters, or with native code. All processes share their fields. */
+  private static final List<String> SHARED =
+      List.of(
+          "scala/",
+          "com/fasterxml/",
+          "org/slf4j/",
+          "org/pcollections/",
+          "net/jpountz/",
+          "org/xerial/",
+          "com/github/luben/",
+          "com/github/benmanes/",
+          "org/rocksdb/",
+          "io/netty/",
+          "org/yaml/",
+          "org/apache/logging/");
+
+  private final Map<String, Source> sources = new LinkedHashMap<>();
+  private final Map<String, Summary> summaries = new HashMap<>();
+
+  /** The place of a class: an entry of a jar, or else a file. */
+  private record Source(Path path, ZipFile jar, ZipEntry entry) {}
+
+  /** The supertypes of a class in the order of field lookup, and whether each field is moved. */
+  private record Summary(boolean isIsolated, List<String> parents, Map<String, Boolean> fields) {}
+
+  /** Adds a jar or a directory. Earlier classes hide later ones of the same name. */
+  void add(Path path) throws IOException {
+    if (Files.isDirectory(path)) {
+      try (Stream<Path> files = Files.walk(path)) {
+        for (Path file : files.sorted().toList()) {
+          add(path.relativize(file).toString(), new Source(file, null, null));
+        }
+      }
+      return;
+    }
+    try {
+      ZipFile jar = new ZipFile(path.toFile());
+      for (ZipEntry entry : Collections.list(jar.entries())) {
+        add(entry.getName(), new Source(path, jar, entry));
+      }
+    } catch (ZipException error) {
+      throw damaged(path, error);
+    }
+  }
+
+  private void add(String file, Source source) {
+    boolean isClass = file.endsWith(".class") && !file.endsWith("module-info.class");
+    // The classes for newer JDKs in a multi-release jar are left out, so the basic ones run.
+    if (isClass && !file.startsWith("META-INF/")) {
+      sources.putIfAbsent(file.substring(0, file.length() - ".class".length()), source);
+    }
+  }
+
+  /** Returns the internal names of the classes so far. */
+  List<String> names() {
+    return new ArrayList<>(sources.keySet());
+  }
+
+  ClassModel parse(String name) {
+    Source source = sources.get(name);
+    try {
+      return Bytecode.FORMAT.parse(read(source));
+    } catch (IOException | IllegalArgumentException error) {
+      throw damaged(name, error);
+    }
+  }
+
+  private static byte[] read(Source source) throws IOException {
+    if (source.jar == null) {
+      return Files.readAllBytes(source.path);
+    }
+    try (InputStream in = source.jar.getInputStream(source.entry)) {
+      byte[] bytes = in.readAllBytes();
+      CRC32 checksum = new CRC32();
+      checksum.update(bytes);
+      if (checksum.getValue() != source.entry.getCrc()) {
+        throw new ZipException("wrong checksum of " + source.entry);
+      }
+      return bytes;
+    }
+  }
+
+  /** Returns the error for a class that cannot be read. */
+  UncheckedIOException damaged(String name, Exception cause) {
+    return damaged(sources.get(name).path, cause);
+  }
+
+  private static UncheckedIOException damaged(Path path, Exception cause) {
+    String message = path + " is damaged: " + cause.getMessage();
+    return new UncheckedIOException(message, new IOException(cause));
+  }
+
+  static boolean isShared(String name) {
+    return !name.equals("scala/util/Random$") && SHARED.stream().anyMatch(name::startsWith);
+  }
+
+  /** Returns whether a field is static, and not a constant that compilers copy anyway. */
+  static boolean isVariable(FieldModel field) {
+    return field.flags().has(AccessFlag.STATIC)
+        && field.findAttribute(Attributes.constantValue()).isEmpty();
+  }
+
+  /** Returns whether each process initialises a class by itself. */
+  boolean isIsolated(String name) {
+    return sources.containsKey(name) && summary(name).isIsolated;
+  }
+
+  /** Returns the class whose holder has a static field, or null if processes share the field. */
+  String holderOf(String owner, String field) {
+    String declarer = declarer(owner, field);
+    return declarer != null && summary(declarer).fields.get(field) ? declarer : null;
+  }
+
+  /** Resolves a field (JVMS 5.4.3.2). */
+  private String declarer(String owner, String field) {
+    if (!sources.containsKey(owner)) {
+      return null;
+    }
+    Summary summary = summary(owner);
+    if (summary.fields.containsKey(field)) {
+      return owner;
+    }
+    for (String parent : summary.parents) {
+      String found = declarer(parent, field);
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private Summary summary(String name) {
+    return summaries.computeIfAbsent(name, _ -> summarise(name, parse(name)));
+  }
+
+  private static Summary summarise(String name, ClassModel model) {
+    boolean hasState =
+        model.fields().stream().anyMatch(ClassIndex::isVariable)
+            || model.methods().stream().anyMatch(it -> it.methodName().equalsString("<clinit>"));
+    // An old interface cannot have the static method that its initialiser would become.
+    boolean isOldInterface =
+        model.flags().has(AccessFlag.INTERFACE) && model.majorVersion() < ClassFile.JAVA_8_VERSION;
+    boolean isIsolated = hasState && !isOldInterface && !isShared(name);
+
+    List<String> parents = new ArrayList<>();
+    for (ClassEntry parent : model.interfaces()) {
+      parents.add(parent.asInternalName());
+    }
+    model.superclass().ifPresent(parent -> parents.add(parent.asInternalName()));
+    Map<String, Boolean> fields = new HashMap<>();
+    for (FieldModel field : model.fields()) {
+      fields.put(field.fieldName().stringValue(), isIsolated && isVariable(field));
+    }
+    return new Summary(isIsolated, parents, fields);
+  }
+}

@@ -1,0 +1,136 @@
+package faultline.rewriter;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A call from a method of the JDK into the kernel.
+ *
+ * @param kind the place of the call
+ * @param method the JDK's method as {@code class.name(parameters)}; the parameters may be cut short
+ * @param target the kernel's class, and its method if that has another name than the JDK's
+ * @param guard the condition of a replacement
+ * @param fields the private fields of the receiver that the kernel gets after the arguments
+ */
+record Hook(Kind kind, String method, String target, Guard guard, List<String> fields) {
+  enum Kind {
+    /** Replaces the method if the guard holds. */
+    INSTEAD,
+    /** Precedes the method, with its arguments. */
+    BEFORE,
+    /** Precedes the method, without arguments. */
+    NOTICE,
+    /** Gets the method's result, and returns it. */
+    AFTER
+  }
+
+  /** A method of the kernel that gets the first few arguments, and returns a boolean. */
+  record Guard(String owner, String name, int arguments) {}
+
+  private static final Guard SIMULATED = new Guard("Scheduler", "isSimulated", 0);
+  private static final Guard IN_PROCESS = new Guard("Scheduler", "isInProcess", 0);
+
+  /** Returns all hooks. Each must fit at least one method of a supported JDK. */
+  static List<Hook> all() {
+    List<Hook> hooks = new ArrayList<>();
+    threads(hooks);
+    processes(hooks);
+    randomness(hooks);
+    network(hooks);
+    files(hooks);
+    return hooks;
+  }
+
+  private static Hook instead(String method, String target, Guard guard, String... fields) {
+    return new Hook(Kind.INSTEAD, method, target, guard, List.of(fields));
+  }
+
+  private static Hook at(Kind kind, String method, String target, String... fields) {
+    return new Hook(kind, method, target, null, List.of(fields));
+  }
+
+  private static void threads(List<Hook> hooks) {
+    Guard ofFiber = new Guard("Threads", "isSimulated", 1);
+    for (String method : List.of("alive(", "threadState(", "threadId(", "join(J)")) {
+      hooks.add(instead("java/lang/Thread." + method, "Threads", ofFiber));
+    }
+    hooks.add(instead("java/lang/Thread.start(", "Threads", new Guard("Threads", "adopts", 1)));
+    hooks.add(instead("java/lang/Thread.sleepNanos(", "Threads", SIMULATED));
+    hooks.add(instead("java/lang/Thread.yield(", "Threads.yieldProcessor", IN_PROCESS));
+    hooks.add(instead("java/lang/Thread.genThreadName(", "Threads", IN_PROCESS));
+    hooks.add(at(Kind.BEFORE, "java/lang/Thread.interrupt(", "Threads"));
+    Guard ofExecutor = new Guard("Threads", "isExecutor", 2);
+    hooks.add(instead("java/lang/ref/Cleaner.register(", "Threads", ofExecutor));
+  }
+
+  private static void processes(List<Hook> hooks) {
+    for (String method :
+        List.of(
+            "java/lang/Runtime.exit(",
+            "java/lang/Runtime.halt(",
+            "java/lang/ProcessBuilder.start()",
+            "jdk/internal/misc/Signal.handle(")) {
+      hooks.add(instead(method, "Processes", SIMULATED));
+    }
+    for (String method :
+        List.of(
+            "Runtime.addShutdownHook(",
+            "Runtime.removeShutdownHook(",
+            "Thread.setDefaultUncaughtExceptionHandler(",
+            "Thread.getDefaultUncaughtExceptionHandler(",
+            "System.getProperties(",
+            "System.getProperty(",
+            "System.setProperty(",
+            "System.clearProperty(")) {
+      hooks.add(instead("java/lang/" + method, "Processes", IN_PROCESS));
+    }
+    Guard ofIsolated = new Guard("Statics", "isIsolated", 1);
+    hooks.add(instead("java/lang/Class.getEnumConstantsShared(", "Statics", ofIsolated));
+    hooks.add(instead("java/lang/Class.enumConstantDirectory(", "Statics", ofIsolated));
+  }
+
+  private static void randomness(List<Hook> hooks) {
+    for (String method :
+        List.of(
+            "java/util/Random.seedUniquifier(",
+            "java/lang/Math.random(",
+            "java/util/Collections.shuffle(Ljava/util/List;)",
+            "java/security/SecureRandom.nextBytes([B)")) {
+      hooks.add(instead(method, "Randomness", IN_PROCESS));
+    }
+  }
+
+  private static void network(List<Hook> hooks) {
+    for (String method :
+        List.of(
+            "getAllByName0(Ljava/lang/String;Z)",
+            "getHostFromNameService(",
+            "getLocalHost(",
+            "isReachable(Ljava/net/NetworkInterface;")) {
+      hooks.add(instead("java/net/InetAddress." + method, "Names", SIMULATED));
+    }
+    hooks.add(at(Kind.NOTICE, "sun/nio/ch/Net.socket(", "Names.refuseSocket"));
+    hooks.add(at(Kind.NOTICE, "sun/nio/ch/Net.serverSocket(", "Names.refuseSocket"));
+  }
+
+  private static void files(List<Hook> hooks) {
+    for (String method :
+        List.of(
+            "sun/nio/ch/FileChannelImpl.write(",
+            "java/io/FileOutputStream.write(",
+            "java/io/RandomAccessFile.write(I)",
+            "java/io/RandomAccessFile.writeBytes([BII)")) {
+      hooks.add(at(Kind.BEFORE, method, "FileHooks", "fd", "path"));
+    }
+    String channel = "sun/nio/ch/FileChannelImpl.";
+    String map = "map(Ljava/nio/channels/FileChannel$MapMode;JJ)";
+    hooks.add(instead(channel + "force(", "FileHooks", IN_PROCESS, "fd", "path"));
+    hooks.add(at(Kind.AFTER, channel + "open(", "FileHooks"));
+    hooks.add(at(Kind.AFTER, channel + map, "FileHooks", "path"));
+    hooks.add(instead("java/io/FileDescriptor.sync(", "FileHooks", IN_PROCESS));
+    hooks.add(at(Kind.AFTER, "java/io/File.normalizedList(", "FileHooks"));
+    for (String method : List.of("lastModified(", "getUsableSpace(", "getTotalSpace(")) {
+      hooks.add(instead("java/io/File." + method, "FileHooks", IN_PROCESS));
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package faultline.runtime;
+
+import java.util.List;
+import java.util.Map;
+
+/** The definition of a process at its start; see {@code Program} in {@code deployer.rs}. */
+record Program(
+    Map<String, String> files,
+    Map<String, String> properties,
+    List<List<String>> commands,
+    List<String> dirs) {}
