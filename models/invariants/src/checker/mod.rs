@@ -123,7 +123,7 @@ pub(crate) mod liveness;
 mod migration;
 mod operations;
 pub(crate) mod permanent;
-mod quorum;
+pub(crate) mod quorum;
 mod replacement;
 mod replicas;
 mod transactions;

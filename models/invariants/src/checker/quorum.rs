@@ -1,11 +1,18 @@
 //! Dispatch of observations of the KRaft metadata quorum.
 
 use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::kraft::voters::Voters;
 use faultline_types::observation::{Observation, Observed};
 
 use crate::checker::InvariantChecker;
 use crate::metadata_loss::LostTransactions;
 use crate::views::store::StoreEvent;
+
+/// Declares that the metadata log is not observed. The voters then follow from the `first` ones, from whether the quorum
+/// is dynamic from the start, and from the outcomes of the operator's changes.
+pub fn infer_voters(checker: &mut InvariantChecker, first: Voters, is_dynamic: bool) {
+    checker.quorum.infer_voters(first, is_dynamic);
+}
 
 impl InvariantChecker {
     pub(super) fn on_quorum(&mut self, observed: &Observed) {
@@ -14,6 +21,9 @@ impl InvariantChecker {
             self.quorum.on_voter_change(change, end);
             self.assess_survivors(at);
             return self.check_log.set_leaderless(self.quorum.is_lost());
+        }
+        if let Observation::KraftVersionUpgrade { end } = observed.what {
+            self.quorum.on_upgrade(end);
         }
         if let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what {
             return self.on_metadata_committed(*base_offset, *epoch, records, observed);

@@ -16,9 +16,16 @@ pub(super) struct Members {
     undecided: Vec<(VoterChange, VoterChangeEnd)>,
     /// Voters that have lost their disks.
     replaced: ChunkedSet<BrokerId>,
+    /// The first voters, if the later ones are inferred from the operator's changes.
+    inferred_from: Option<Voters>,
 }
 
 impl Members {
+    /// Creates the members of a quorum whose log is not observed.
+    pub(super) fn inferred(first: Voters, is_dynamic: bool) -> Self {
+        Self { voters: is_dynamic.then(|| first.clone()), inferred_from: Some(first), ..Self::default() }
+    }
+
     /// Returns whether the quorum is dynamic, in which case a node that lost its disk cannot vote.
     pub(super) fn can_change(&self) -> bool {
         self.voters.is_some()
@@ -63,12 +70,40 @@ impl Members {
         {
             self.undecided.push((change, end));
         }
+        if end == VoterChangeEnd::Done && self.inferred_from.is_some() {
+            self.infer(change);
+        }
+    }
+
+    /// Applies a change that has succeeded. It also settles the earlier changes of that node.
+    fn infer(&mut self, change: VoterChange) {
+        let Some(voters) = &self.voters else { return };
+        let node = change.replica().node;
+        let others = voters.of(node).map_or_else(|| voters.clone(), |old| voters.without(old));
+        self.voters = Some(match change {
+            VoterChange::Add(replica) => others.with(replica),
+            VoterChange::Remove(_) => others,
+        });
+        self.replaced.remove(&node);
+        self.undecided.retain(|(earlier, _)| earlier.replica().node != node);
+    }
+
+    /// Handles the end of an upgrade of kraft.version. One with an open outcome counts as done, which promises less.
+    pub(super) fn on_upgrade(&mut self, end: VoterChangeEnd) {
+        if let Some(first) = self.inferred_from.clone().filter(|_| !self.can_change())
+            && matches!(end, VoterChangeEnd::Done | VoterChangeEnd::NotCommitted)
+        {
+            self.on_voters(&first);
+        }
     }
 
     /// Handles a leader's first commit in its epoch. That commits all earlier records, so a pending voter change that
     /// is not among them will never commit.
     pub(super) fn on_epoch(&mut self) {
-        self.undecided.clear();
+        // Without the log, it stays unknown which of them have committed.
+        if self.inferred_from.is_none() {
+            self.undecided.clear();
+        }
     }
 
     /// Records that a controller lost its disk.
@@ -96,6 +131,23 @@ mod tests {
     use faultline_types::kafka::kraft::voters::{Directory, Replica};
 
     use super::*;
+
+    #[test]
+    fn inferred_voters_follow_the_changes_that_succeed() {
+        let mut members = Members::inferred(Voters::new((1..=3).map(BrokerId), Directory::FIRST), false);
+        members.on_upgrade(VoterChangeEnd::Done);
+        let replica = Replica { node: BrokerId(2), directory: Directory::ANY };
+        members.on_disk_lost(replica.node);
+        assert!(members.has_lost_vote(replica.node));
+
+        members.on_change(VoterChange::Remove(replica), VoterChangeEnd::NotCommitted);
+        members.on_epoch();
+        assert_eq!(members.pending().count(), 1);
+
+        members.on_change(VoterChange::Add(replica), VoterChangeEnd::Done);
+        assert!(members.is_voter(replica.node) && !members.has_lost_vote(replica.node));
+        assert_eq!(members.pending().count(), 0);
+    }
 
     #[test]
     fn a_voter_whose_removal_is_pending_does_not_count_towards_the_old_majority() {

@@ -59,6 +59,16 @@ impl QuorumInvariants {
         self.members.on_change(change, end);
     }
 
+    /// Handles the end of an operator's upgrade of kraft.version.
+    pub(super) fn on_upgrade(&mut self, end: VoterChangeEnd) {
+        self.members.on_upgrade(end);
+    }
+
+    /// See [`crate::infer_voters`].
+    pub(super) fn infer_voters(&mut self, first: Voters, is_dynamic: bool) {
+        self.members = Members::inferred(first, is_dynamic);
+    }
+
     /// Returns whether the controller `node` currently votes.
     pub(super) fn is_voter(&self, node: BrokerId) -> bool {
         self.members.is_voter(node)

@@ -142,6 +142,11 @@ impl Preconditions {
         self.assumes_losses = true;
     }
 
+    /// Returns whether the logs are observed only at the end of the run.
+    pub(crate) fn are_logs_unseen(&self) -> bool {
+        self.assumes_losses
+    }
+
     /// Records that a leader has reported its high watermark, and so its log.
     pub(crate) fn on_leader_log(&mut self, partition: usize) {
         self.partitions[partition].has_leader_log = true;

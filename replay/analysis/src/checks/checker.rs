@@ -231,6 +231,7 @@ impl RunChecker {
         let mut checker = InvariantChecker::new(config);
         if is_whole {
             faultline_invariants::assume_unseen_losses(&mut checker);
+            super::partial::infer_voters(&mut checker, scenario);
         }
         faultline_invariants::set_preset(&mut checker, faultline_scenario::start::preset(scenario));
         if faultline_scenario::strict_isr::is_relaxed(&scenario.cluster.kafka) {

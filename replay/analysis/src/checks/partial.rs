@@ -1,10 +1,11 @@
 //! Adapts the checks to partial observations, such as those of real hosts or of whole Kafka.
 
-use faultline_invariants::{Family, Invariant, Outcome, Visibility};
+use faultline_invariants::{Family, Invariant, InvariantChecker, Outcome, Visibility};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::expect::{Expect, Gauge, Measure, Severity, Total};
 use faultline_scenario::schedule::Schedule;
+use faultline_types::kafka::kraft::voters::{Directory, Voters};
 use faultline_types::time::Instant;
 
 use super::checker::CheckResults;
@@ -28,6 +29,16 @@ pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Inst
         checker.without_workers(producers.iter().all(|producer| producer.config.enable_idempotence))
     });
     checkers.collect()
+}
+
+/// Makes a checker infer the voters of the current cluster's metadata quorum, whose log is not observed.
+pub(super) fn infer_voters(checker: &mut InvariantChecker, scenario: &Scenario) {
+    let Some(quorum) = scenario.cluster.kafka.kraft_quorum() else { return };
+    let first = match &quorum.initial {
+        Some(initial) => Voters::new(initial.iter().copied(), Directory::FIRST),
+        None => Voters::new(quorum.controllers.iter().map(|controller| controller.id), Directory::FIRST),
+    };
+    faultline_invariants::infer_voters(checker, first, quorum.initial.is_some());
 }
 
 /// The corrections that one cluster's results need because its observations are partial.
