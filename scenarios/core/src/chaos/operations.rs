@@ -191,7 +191,7 @@ impl Draft<'_> {
             Procedure::Replace => {
                 let with_host = scenario.cluster.kafka.initial_brokers().find(|broker| broker.replacement.is_some());
                 let broker = with_host.map_or(*self.random.pick(&self.dedicated()), |broker| broker.id);
-                let keep_old = with_host.is_some() && self.random.chance(1, 2);
+                let keep_old = with_host.is_some() && self.random.chance(1, 2) && !whole::is_whole(self.scenario);
                 self.step(Operation::ReplaceBroker { broker, keep_old, timeout: TIMEOUT });
             }
             Procedure::AddPartitions => {

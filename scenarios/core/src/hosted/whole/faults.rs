@@ -81,6 +81,9 @@ pub(crate) fn of_operation(operation: &Operation) -> Option<String> {
         Operation::AddPartitions { .. } | Operation::CreateTopic { .. } | Operation::DeleteTopic { .. } => {
             Some("the clients' histories are checked against a fixed set of partitions; remove the step".to_owned())
         }
+        Operation::ReplaceBroker { keep_old: true, .. } => {
+            Some("the checks cannot tell which of two processes holds a broker's id; remove `keep_old`".to_owned())
+        }
         Operation::SetConfig { .. }
         | Operation::ElectLeaders { .. }
         | Operation::Reassign { .. }

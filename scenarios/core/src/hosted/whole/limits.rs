@@ -131,6 +131,10 @@ fn of_release(scenario: &Scenario, release: &str) -> Vec<String> {
         if quorum.config.auto_join_enable && !kafka.kraft_release().rules().auto_join {
             found.push(format!("`controller.quorum.auto.join.enable`: Kafka {release} lacks it; use 4.2 or later"));
         }
+        let has_observers = quorum.initial.as_ref().is_some_and(|initial| initial.len() < quorum.controllers.len());
+        if quorum.config.auto_join_enable && has_observers {
+            found.push("controllers that join by themselves: the checks cannot see that; use `add-controller`".into());
+        }
     }
     let properties = whole_kafka(kafka).into_iter().flat_map(|whole| whole.properties.values()).flatten();
     for (name, _) in properties.filter(|(name, _)| FEATURES_OF_4_0.contains(&name.as_str())) {
