@@ -35,12 +35,7 @@ pub(super) fn request(request: &AdminRequest, layout: &Layout) -> Result<Value> 
             json!({ "api": "create_partitions", "topic": topic.to_string(), "count": count })
         }
         AdminRequest::AlterConfigs { resource, changes } => {
-            let (kind, name) = match resource {
-                Resource::Cluster => ("BROKER", String::new()),
-                Resource::Broker(broker) => ("BROKER", broker.0.to_string()),
-                Resource::Topic(topic) => ("TOPIC", topic.to_string()),
-            };
-            json!({ "api": "alter_configs", "type": kind, "name": name, "changes": Vec::from_iter(changes) })
+            json!({ "api": "alter_configs", "resource": self::resource(*resource), "changes": Vec::from_iter(changes) })
         }
         AdminRequest::ElectLeaders { election, partitions } => {
             let election = match election {
@@ -71,6 +66,16 @@ pub(super) fn delete_controller(cluster: ClusterId, layout: &Layout) -> Option<V
     let address = |(_, server)| format!("{}:{}", layout.host(server), ZK_CLIENT_PORT.0);
     let servers = Vec::from_iter(layout.deployment_of(cluster).zookeepers().map(address));
     (!servers.is_empty()).then(|| json!({ "tool": "delete_controller", "servers": servers.join(",") }))
+}
+
+/// Converts the owner of dynamic properties.
+pub(super) fn resource(resource: Resource) -> Value {
+    let (kind, name) = match resource {
+        Resource::Cluster => ("BROKER", String::new()),
+        Resource::Broker(broker) => ("BROKER", broker.0.to_string()),
+        Resource::Topic(topic) => ("TOPIC", topic.to_string()),
+    };
+    json!({ "type": kind, "name": name })
 }
 
 /// Converts the definition of a topic.

@@ -73,24 +73,31 @@ impl Change {
         })
     }
 
+    /// Returns the outcome of the change if the release's tools cannot even request it.
+    pub(super) fn refusal(&self, layout: &Layout) -> Option<Observation> {
+        let is_upgrade = self.kind == QuorumChange::UpgradeVersion;
+        let end = if is_upgrade { VoterChangeEnd::UnknownFeature } else { VoterChangeEnd::Unsupported };
+        (!layout.is_at_least(3, 9)).then(|| self.observation(end, layout))
+    }
+
     /// Returns the observation with which a model reports the same outcome.
-    pub(super) fn observation(&self, outcome: &Outcome, layout: &Layout) -> Result<Observation> {
-        let end = outcome.end()?;
+    pub(super) fn observation(&self, end: VoterChangeEnd, layout: &Layout) -> Observation {
         // The models number a node's disks, whereas Kafka gives them UUIDs. No check needs the number.
         let replica = Replica { node: self.node, directory: Directory::ANY };
-        Ok(match self.kind {
+        match self.kind {
             QuorumChange::AddVoter => Observation::QuorumVoterChange { change: VoterChange::Add(replica), end },
             QuorumChange::RemoveVoter => Observation::QuorumVoterChange { change: VoterChange::Remove(replica), end },
             QuorumChange::UpgradeVersion if end == VoterChangeEnd::Done && !layout.is_at_least(4, 1) => {
                 Observation::KraftVersionUpgrade { end: VoterChangeEnd::Ineffective }
             }
             QuorumChange::UpgradeVersion => Observation::KraftVersionUpgrade { end },
-        })
+        }
     }
 }
 
 impl Outcome {
-    fn end(&self) -> Result<VoterChangeEnd> {
+    /// Returns the models' name for the outcome.
+    pub(super) fn end(&self) -> Result<VoterChangeEnd> {
         Ok(match self.error.0.as_str() {
             "NONE" => VoterChangeEnd::Done,
             "DUPLICATE_VOTER" => VoterChangeEnd::Duplicate,

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DeletedRecords;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -111,8 +112,7 @@ final class Call {
       var type = value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
       changes.add(new AlterConfigOp(new ConfigEntry(change.get(0).asText(), value), type));
     }
-    var type = ConfigResource.Type.valueOf(request.get("type").asText());
-    ConfigResource resource = new ConfigResource(type, request.get("name").asText());
+    ConfigResource resource = Configs.resource(request.get("resource"));
     return done(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
   }
 
@@ -154,7 +154,16 @@ final class Call {
     RecordsToDelete records = RecordsToDelete.beforeOffset(request.get("offset").asLong(-1));
     Map<TopicPartition, RecordsToDelete> partitions = new LinkedHashMap<>();
     request.get("partitions").forEach(name -> partitions.put(partition(name), records));
-    return Map.of("partitions", outcomes(admin.deleteRecords(partitions).lowWatermarks()));
+
+    var results = admin.deleteRecords(partitions).lowWatermarks();
+    results.forEach((name, result) -> result.whenComplete((it, error) -> onDeleted(name, it)));
+    return Map.of("partitions", outcomes(results));
+  }
+
+  private static void onDeleted(TopicPartition partition, DeletedRecords deleted) {
+    if (deleted != null) {
+      Json.emit("deleted", "partition", partition, "below", deleted.lowWatermark());
+    }
   }
 
   private <K> Map<K, String> outcomes(Map<K, ? extends Future<?>> results)
