@@ -11,6 +11,7 @@ use faultline_types::time::Span;
 
 use super::{Hold, Injector, Step};
 use crate::member::Members;
+use crate::whole::{self, Order};
 
 /// Polling interval for a client that is due to move, or a mirror that must catch up.
 const POLL_INTERVAL: Span = Span::from_secs(1);
@@ -102,6 +103,9 @@ impl Injector {
 }
 
 fn set_redirected(client: ProcessId, elsewhere: bool, sim: &mut Simulation<Node>) {
+    if whole::status(sim, client).is_some() {
+        return whole::order(sim, client, Order::Redirect(elsewhere));
+    }
     match sim.process_mut(client) {
         Node::Producer(producer) => producer.set_bootstrap_redirected(elsewhere),
         Node::Consumer(consumer) => consumer.set_bootstrap_redirected(elsewhere),
