@@ -242,7 +242,9 @@ impl TxnInvariants {
         if let Some(group) = group.filter(transforms) {
             self.exactly_once.on_poll((group.clone(), views.roster.name(partition)), read.base_offset, read.end());
         }
-        if self.ledger.is_empty() || !self.isolated.contains(&views.process) {
+        // If the logs are not observed, only the applications show that there are transactions.
+        let has_transactions = !self.ledger.is_empty() || self.history.next_index() > 0;
+        if !has_transactions || !self.isolated.contains(&views.process) {
             return;
         }
         for (offset, value) in (read.base_offset..).zip(read.values) {
