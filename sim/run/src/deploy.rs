@@ -317,7 +317,7 @@ fn transform_spec(
 }
 
 /// Returns the id bits that distinguish this cluster's producers when records of several clusters share a topic.
-fn origin_bits(scenario: &Scenario) -> u64 {
+pub fn origin_bits(scenario: &Scenario) -> u64 {
     let meet = scenario.mirrors.iter().any(Mirror::keeps_names);
     if meet { u64::from(scenario.cluster_id.0) << ValueId::BITS_OF_CLUSTER } else { 0 }
 }
@@ -357,7 +357,7 @@ fn mirror_spec(scenario: &Scenario, views: &[View], mirror: &Mirror) -> MirrorSp
 
 /// Returns the delay from a client's start to its first request. Standby clients need none, since the topics already
 /// exist.
-fn until_traffic(workload: &Workload) -> Span {
+pub fn until_traffic(workload: &Workload) -> Span {
     if workload.stands_by { Span::ZERO } else { TRAFFIC_AFTER.saturating_sub(CLIENTS_AFTER) }
 }
 

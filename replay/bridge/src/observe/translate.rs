@@ -12,6 +12,7 @@ use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::{BrokerId, ClusterId, FaultId, ProcessId, TopicPartition, ValueId, Zxid};
+use faultline_types::kafka::config::ProducerConfig;
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::kafka::znode::{self, ControllerZnode, PartitionStateZnode};
 use faultline_types::observation::{DownCause, Observation, Observed, ServedState};
@@ -265,7 +266,7 @@ impl Translator {
             Saw::Paused => Observation::Pause,
             Saw::Resumed => Observation::Resume,
             Saw::Sent { partition, record } => {
-                let ProcessKind::Producer { config, .. } = &self.deployment.process(process)?.kind else { return None };
+                let config = producer_config(&self.deployment.process(process)?.kind)?;
                 Observation::Send {
                     partition: partition.0,
                     value: ValueId(*record),
@@ -275,7 +276,7 @@ impl Translator {
                 }
             }
             Saw::Acknowledged { partition, record, offset, took_us } => {
-                let ProcessKind::Producer { config, .. } = &self.deployment.process(process)?.kind else { return None };
+                let config = producer_config(&self.deployment.process(process)?.kind)?;
                 let latency = Span::from_us((*took_us).min(u64::MAX / 1_000));
                 let partition = partition.0;
                 let value = ValueId(*record);
@@ -322,6 +323,15 @@ pub fn protocol_translator(
     visibility: Visibility,
 ) -> Translator {
     Translator::new(deployment, clock).over_the_protocol(scenario, visibility)
+}
+
+/// Returns the properties of an application's producer, if it has one.
+fn producer_config(kind: &ProcessKind) -> Option<&ProducerConfig> {
+    match kind {
+        ProcessKind::Producer { config, .. } => Some(config),
+        ProcessKind::Consumer { transform, .. } => Some(&transform.as_ref()?.producer),
+        _ => None,
+    }
 }
 
 fn same((leader, epoch, isr): &State, (other_leader, other_epoch, other_isr): &State) -> bool {
