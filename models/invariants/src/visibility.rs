@@ -132,7 +132,8 @@ impl Invariant {
             | Self::GroupNoLoss
             | Self::GroupStable
             | Self::Consume
-            | Self::ClientAlive => Visibility::MEMBERS,
+            | Self::ClientAlive
+            | Self::TxnExactlyOnce => Visibility::MEMBERS,
             _ => return None,
         })
     }

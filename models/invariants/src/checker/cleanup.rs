@@ -11,9 +11,10 @@ impl InvariantChecker {
         // If the logs are not observed, a consumer reports the gaps that compaction can explain.
         if let CleanupEvent::Compacted { partition, removed, .. } = event
             && self.seen.roster.broker(process).is_none()
-            && let Some(partition) = self.seen.roster.partition(*partition)
+            && let Some(index) = self.seen.roster.partition(*partition)
         {
-            self.records[partition].compacted.add_all(removed);
+            self.records[index].compacted.add_all(removed);
+            self.transactions.on_compacted(*partition, removed);
         }
 
         let Some((broker, partition)) = self.replica(process, event.partition()) else { return };

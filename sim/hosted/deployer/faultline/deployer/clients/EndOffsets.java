@@ -59,6 +59,8 @@ final class EndOffsets {
         Applications.known(task.get("properties"), ConsumerConfig.configNames());
     properties.keySet().removeIf(name -> name.toString().startsWith("group."));
     properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
+    // An open transaction holds the last stable offset below records that are committed.
+    properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
     properties.merge(ConsumerConfig.CLIENT_ID_CONFIG, "-end-offsets", (id, end) -> "" + id + end);
     KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
