@@ -46,7 +46,19 @@ pub(super) fn notes(workload: &Workload) -> Vec<String> {
     let note = |library: ClientProfile| {
         format!("the Java client runs in place of {}, with its properties but not its failure handling", library.show())
     };
-    libraries.filter(|library| *library != ClientProfile::Java).map(note).collect()
+    let mut notes: Vec<String> = libraries.filter(|library| *library != ClientProfile::Java).map(note).collect();
+
+    if workload.producers.iter().any(|entry| entry.keyless) {
+        notes.push(
+            "the application chooses a sticky partition for records without keys; the producer's adaptive partitioner \
+             does not run"
+                .into(),
+        );
+    }
+    if workload.sessions.iter().any(|entry| !entry.config.shuffle) {
+        notes.push("ZooKeeper's own client always shuffles its servers, whatever `shuffle` says".into());
+    }
+    notes
 }
 
 /// Turns rebootstrapping off in all clients, if those of `release` lack it.
