@@ -49,6 +49,10 @@ public final class Scheduler {
   public static void reset(Machine[] all, Environment link) {
     if (scope == null) {
       scope = new ContinuationScope("faultline");
+      // The first continuation initialises classes that call hooks before it is mounted.
+      Continuation first = new Continuation(scope, () -> Continuation.yield(scope));
+      first.run();
+      first.run();
     }
     carrier = Thread.currentThread();
     machines = all;

@@ -53,7 +53,7 @@ public final class SimulatedProcess {
 
   /** Starts a thread that no other thread has asked for, such as {@code main}. */
   public void spawn(String name, boolean isDaemon, Runnable body) {
-    Thread thread = new Thread(null, body, name, 0, false);
+    Thread thread = new Thread(Scheduler.carrier.getThreadGroup(), body, name, 0, false);
     thread.setDaemon(isDaemon);
     Threads.spawn(this, thread, RandomStream.mix(key, roots++));
   }
