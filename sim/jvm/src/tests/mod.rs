@@ -1,1 +1,8 @@
-//! Tests of the runtime.
+//! Tests of the runtime with small programs, which are in `programs`. Each is skipped if there is no JDK to run it.
+
+mod clocks;
+mod files;
+mod processes;
+mod sockets;
+mod threads;
+mod world;
