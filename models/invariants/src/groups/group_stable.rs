@@ -122,6 +122,16 @@ impl GroupStable {
         reported.map(|(_, seen)| seen).max_by_key(|seen| seen.since)
     }
 
+    /// Returns the state that a group's members imply, if no coordinator is observed: the newest generation that any of
+    /// them is in.
+    fn seen_by_members(&self, group_info: &GroupInfo, views: Views<'_>) -> Option<GroupView> {
+        let members = group_info.members.iter().filter(|process| views.must_read(**process));
+        let assignments = members.filter_map(|process| self.assignments.get(process));
+        let MemberAssignment { generation, since, .. } = *assignments.max_by_key(|it| (it.generation, it.since))?;
+        let partition = views.roster.config.offsets_partition(&group_info.group);
+        Some(GroupView { partition, state: GroupState::Stable, generation, since })
+    }
+
     pub(super) fn on_down(&mut self, process: ProcessId, at: Instant) {
         self.groups.retain(|(_, who), _| *who != process);
         for coordinators in self.offsets_partitions.values_mut() {
@@ -155,7 +165,11 @@ impl GroupStable {
         let group = &group_info.group;
         let members = || group_info.members.iter().filter(|process| views.must_read(**process));
         members().next()?;
-        let Some(seen) = self.seen(group) else {
+        let seen = match views.preconditions.are_logs_unseen() {
+            true => self.seen_by_members(group_info, views),
+            false => self.seen(group).cloned(),
+        };
+        let Some(seen) = seen else {
             return Some((Instant::ZERO, format!("group {group} has no coordinator")));
         };
         if seen.state != GroupState::Stable {

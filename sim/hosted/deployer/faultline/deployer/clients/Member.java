@@ -26,7 +26,13 @@ final class Member implements ConsumerRebalanceListener {
   /** Null unless this is a consume-transform-produce application. */
   private final Transformer transformer;
 
+  /** Whether the member uses the consumer protocol, whose member epochs stand for generations. */
+  private final boolean hasEpochs;
+
   private final Set<TopicPartition> owned = new HashSet<>();
+
+  /** The generation as last reported. */
+  private int generation;
 
   /** Whether the consumer has failed, so that its callbacks no longer count. */
   private boolean hasFailed;
@@ -35,6 +41,7 @@ final class Member implements ConsumerRebalanceListener {
     this.reader = reader;
     this.transformer = transformer;
     this.commitsAfterPoll = task.get("commits_after_poll").asBoolean();
+    this.hasEpochs = task.get("properties").path("group.protocol").asText().equals("consumer");
     List<String> topics = Applications.topics(Applications.partitions(task.get("partitions")));
     reader.consumer().subscribe(topics, this);
   }
@@ -46,6 +53,11 @@ final class Member implements ConsumerRebalanceListener {
         transformer.beforePoll(reader);
       }
       ConsumerRecords<byte[], byte[]> records = reader.poll();
+      // With KIP-848, the member epoch advances without a callback if the assignment stays.
+      if (hasEpochs && reader.consumer().groupMetadata().generationId() > generation) {
+        reportAssignment();
+      }
+
       boolean isProcessed = transformer == null || transformer.transform(records, reader);
       if (commitsAfterPoll && isProcessed && !records.isEmpty()) {
         commit();
@@ -98,9 +110,16 @@ final class Member implements ConsumerRebalanceListener {
       return;
     }
     owned.addAll(added);
+    reportAssignment();
+  }
+
+  private void reportAssignment() {
     ConsumerGroupMetadata metadata = reader.consumer().groupMetadata();
-    long id = Integer.toUnsignedLong(metadata.memberId().hashCode());
-    Json.emit("joined", "member", id, "generation", metadata.generationId(), "partitions", owned);
+    generation = metadata.generationId();
+    // A static member gets a new id when it restarts, but stays the same member of its generation.
+    String name = metadata.groupInstanceId().orElse(metadata.memberId());
+    long id = Integer.toUnsignedLong(name.hashCode());
+    Json.emit("joined", "member", id, "generation", generation, "partitions", owned);
   }
 
   @Override
