@@ -4,6 +4,7 @@ use faultline_invariants::{Family, Invariant, InvariantChecker, Outcome, Visibil
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::expect::{Expect, Gauge, Measure, Severity, Total};
+use faultline_scenario::extras::whole_kafka;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::kafka::kraft::voters::{Directory, Voters};
 use faultline_types::time::Instant;
@@ -48,22 +49,34 @@ pub struct Corrections {
     absent: Vec<Invariant>,
     expect: Expect,
     visibility: Visibility,
+    is_whole: bool,
 }
 
 impl Corrections {
     /// Creates the corrections for the current cluster of `scenario`.
     pub fn new(scenario: &Scenario, schedule: &Schedule, visibility: Visibility) -> Self {
-        Self { absent: absent(scenario, schedule), expect: scenario.expect.clone(), visibility }
+        let is_whole = whole_kafka(&scenario.cluster.kafka).is_some();
+        Self { absent: absent(scenario, schedule), expect: scenario.expect.clone(), visibility, is_whole }
     }
 
     /// Withdraws the expectations on values that were not observed, which would always read 0 or 1. An invariant that
     /// does not apply no longer counts as unchecked.
     pub fn apply(&self, results: &mut CheckResults) {
-        withdraw_unobserved(&mut results.expectations, &self.expect, self.visibility);
+        withdraw_unobserved(&mut results.expectations, &self.expect, |measure| self.is_observed(measure));
         for report in &mut results.reports {
             if matches!(report.outcome, Outcome::NotJudged(_)) && self.absent.contains(&report.law) {
                 (report.outcome, report.judged) = (Outcome::NotExercised, 0);
             }
+        }
+    }
+
+    fn is_observed(&self, measure: Measure) -> bool {
+        match measure {
+            // The engine knows what a crash has lost.
+            Measure::Total(Total::LossyRestarts) if self.is_whole => true,
+            // Metadata responses do not tell an expired session from a controlled shutdown.
+            Measure::Total(Total::SessionsExpired) | Measure::Gauge(Gauge::Metric(_)) if self.is_whole => false,
+            _ => self.visibility.intersects(sources(measure)),
         }
     }
 }
@@ -97,7 +110,7 @@ fn sources(measure: Measure) -> Visibility {
 }
 
 /// Marks the results of such expectations as unknown. They are listed, and neither pass nor fail the run.
-fn withdraw_unobserved(results: &mut [Met], expect: &Expect, visibility: Visibility) {
+fn withdraw_unobserved(results: &mut [Met], expect: &Expect, is_observed: impl Fn(Measure) -> bool) {
     let gauges = expect.gauges().map(Measure::Gauge);
     let all = Vec::from_iter(gauges.chain(expect.totals.iter().map(|(total, _)| Measure::Total(*total))));
     for met in results {
@@ -105,7 +118,7 @@ fn withdraw_unobserved(results: &mut [Met], expect: &Expect, visibility: Visibil
             Some(index) => expect.checks.get(index).map(|check| check.what),
             None => all.iter().copied().find(|it| met.name.split_once('.').is_some_and(|(_, key)| key == it.word())),
         };
-        if measure.is_some_and(|measure| !visibility.intersects(sources(measure))) {
+        if measure.is_some_and(|measure| !is_observed(measure)) {
             met.what = format!("{}; not observed", met.expected);
             (met.met, met.known, met.severity) = (false, false, Severity::Warning);
         }

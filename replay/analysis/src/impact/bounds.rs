@@ -6,6 +6,7 @@ use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::Figure;
 use faultline_scenario::expect::impact::FigureBound;
+use faultline_scenario::extras::whole_kafka;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::units::show_span;
 use faultline_types::id::ProcessId;
@@ -28,6 +29,7 @@ pub struct FigureChecker {
     bounds: Vec<FigureBound>,
     recorder: Box<Recorder>,
     visibility: Visibility,
+    is_simulated: bool,
 }
 
 // A derived `clone` is `#[inline]`, so `faultline-run` would compile it at its own, more costly optimisation level.
@@ -51,7 +53,8 @@ impl FigureChecker {
         scenario.phases.warm_up = start - Instant::ZERO;
         let mut recorder = Box::new(Recorder::new(&scenario));
         stop_diagnosing(&mut recorder);
-        Some(Self { bounds, recorder, visibility })
+        let is_simulated = visibility == Visibility::all() || whole_kafka(&scenario.cluster.kafka).is_some();
+        Some(Self { bounds, recorder, visibility, is_simulated })
     }
 
     /// Supplies the run's schedule.
@@ -85,7 +88,7 @@ impl FigureChecker {
             consumption,
             slow,
             troubles,
-            is_simulated: self.visibility == Visibility::all(),
+            is_simulated: self.is_simulated,
             has_final_logs: self.visibility.contains(Visibility::FINAL_LOGS),
             has_controllers: one + several > Span::ZERO
                 && self.visibility.intersects(Visibility::BROKERS | Visibility::METADATA_LOG),

@@ -596,7 +596,7 @@ impl Cluster {
     fn sample(&mut self, facts: Option<&dyn Facts>) {
         let now = self.next_sample;
         self.next_sample += SAMPLE;
-        self.state.is_simulated |= facts.is_some();
+        self.state.is_simulated |= facts.is_some() && !self.state.is_whole;
         self.state.now = now;
         self.state.faults.advance(now);
         if let Some(facts) = facts {

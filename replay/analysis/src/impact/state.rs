@@ -65,6 +65,8 @@ pub(super) struct State {
     pub(super) timeouts: Timeouts,
     /// Whether the models have answered an inspection. Real hosts report neither their waits nor their timeouts.
     pub(super) is_simulated: bool,
+    /// Whether the processes are Kafka's own programs, which do not say what they wait for.
+    pub(super) is_whole: bool,
     /// The last time that a fault began or ended.
     pub(super) last_fault: Option<Instant>,
     pub(super) voters: Vec<ProcessId>,
@@ -201,6 +203,7 @@ impl State {
         let zookeepers = deployment.zookeepers().map(|(_, process)| process);
         let migrates = scenario.cluster.kafka.migrates();
         let standby = scenario.cluster.kafka.brokers.iter().filter(|broker| broker.stands_by);
+        let is_whole = faultline_scenario::extras::whole_kafka(&scenario.cluster.kafka).is_some();
         Self {
             voters: zookeepers.chain(controllers.map(|(_, process)| process).filter(|_| !migrates)).collect(),
             migration: migrates.then(Box::default),
@@ -224,6 +227,7 @@ impl State {
             faults: Faults::default(),
             timeouts: Timeouts::default(),
             is_simulated: false,
+            is_whole,
             last_fault: None,
             last_controller: None,
             former_controller: None,

@@ -447,9 +447,7 @@ impl Run {
     fn run_until(&mut self, until: Instant, watcher: &mut dyn Observer) {
         let Self { sim, clusters, injector, sizes, .. } = self;
         let before = sim.events().queued;
-        // Only a model can say what it waits for. Whole Kafka is diagnosed from its observations, like real hosts.
-        let has_models = !crate::whole::is_whole(&self.scenario);
-        while let Some(at) = watcher.inspector().map(|it| it.next_inspection()).filter(|at| has_models && *at < until) {
+        while let Some(at) = watcher.inspector().map(|it| it.next_inspection()).filter(|at| *at < until) {
             waits::enable(sim);
             sim.run_until(at, &mut CheckingObserver { clusters, watcher });
             if let Some(inspector) = watcher.inspector() {

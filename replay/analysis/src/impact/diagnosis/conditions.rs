@@ -237,7 +237,7 @@ impl Diagnosis<'_> {
     }
 
     fn is_lost(&self, process: ProcessId) -> bool {
-        self.facts.and_then(InternalFacts::of).is_some_and(|facts| facts.lost.contains(&process))
+        self.engine.and_then(InternalFacts::of).is_some_and(|facts| facts.lost.contains(&process))
     }
 
     fn out_of_sync(&self, id: TopicPartition) -> Vec<ProcessId> {

@@ -100,7 +100,8 @@ impl Diagnosis<'_> {
     }
 
     pub(super) fn disk(&self, process: ProcessId, since: Instant) -> Option<Hindrance> {
-        Some(Hindrance::of_delay(Harm::Disk(process), self.facts?.disk(process)?)).filter(|it| self.explains(it, since))
+        Some(Hindrance::of_delay(Harm::Disk(process), self.engine?.disk(process)?))
+            .filter(|it| self.explains(it, since))
     }
 
     pub(super) fn wrong_names(&self, process: ProcessId) -> Option<Hindrance> {
@@ -114,7 +115,7 @@ impl Diagnosis<'_> {
 
     /// Returns the last fault that stopped either process or the packets between them, if it lasted beyond `since`.
     pub(super) fn earlier_fault(&self, from: ProcessId, to: ProcessId, since: Instant) -> Option<FaultId> {
-        let connection = self.facts.map(|facts| self.state.connection(facts, from, to));
+        let connection = self.engine.map(|facts| self.state.connection(facts, from, to));
         let blocked = connection.and_then(|connection| connection.blocked).map(|it| (it.at, it.by));
         let stops = [from, to].map(|process| self.state.faults.last_stop(process).map(|it| (it.until, it.fault)));
         stops.into_iter().chain([blocked]).flatten().filter(|(until, _)| *until + RECENT >= since).max()?.1
@@ -137,7 +138,7 @@ impl Diagnosis<'_> {
     pub(super) fn between(&self, from: ProcessId, to: ProcessId, carries_records: bool) -> Option<Hindrance> {
         let cut = self.state.cut(from, to).map(|fault| Hindrance::blocking(Harm::Blocked(from, to), Some(fault)));
         cut.or_else(|| {
-            let facts = self.facts?;
+            let facts = self.engine?;
             let connection = self.state.connection(facts, from, to);
             let cpu = |process| Some(Hindrance::of_delay(Harm::Cpu(process), facts.cpu(process)?));
             let slow = Hindrance::of_delay(Harm::Slow(from, to), connection.delay);

@@ -46,7 +46,10 @@ use super::state::{Partition, State};
 /// A cluster at one moment. The state of the quorum and of each path is computed once for all waiting clients.
 pub(super) struct Diagnosis<'a> {
     state: &'a State,
+    /// The answers of the models; `None` on real hosts and on whole Kafka.
     facts: Option<&'a dyn Facts>,
+    /// The answers about connections, disks and CPUs, which the engine has for whole Kafka too.
+    engine: Option<&'a dyn Facts>,
     session_servers: Vec<ProcessId>,
     paths: RefCell<ChunkedMap<(ProcessId, ProcessId), Option<Hindrance>>>,
 }
@@ -69,7 +72,9 @@ impl<'a> Diagnosis<'a> {
     }
 
     pub(super) fn with_facts(state: &'a State, facts: Option<&'a dyn Facts>) -> Self {
-        Self { state, facts, session_servers: state.session_servers(), paths: RefCell::default() }
+        let engine = facts;
+        let facts = facts.filter(|_| !state.is_whole);
+        Self { state, facts, engine, session_servers: state.session_servers(), paths: RefCell::default() }
     }
 
     /// Returns `None` if the partition has never had a leader.

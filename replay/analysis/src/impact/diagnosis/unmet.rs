@@ -28,7 +28,7 @@ pub(in crate::impact) struct UnmetConditions {
 impl UnmetConditions {
     /// Diagnoses the conditions that are unmet in a simulated cluster.
     pub(in crate::impact) fn sample(&mut self, diagnosis: &Diagnosis<'_>, evidence: &Evidence<'_>) {
-        let Some(facts) = diagnosis.facts.and_then(InternalFacts::of) else { return };
+        let Some(facts) = diagnosis.engine.and_then(InternalFacts::of) else { return };
         let unmet = || facts.unmet(diagnosis.state.deployment.cluster);
 
         self.latest.clear();

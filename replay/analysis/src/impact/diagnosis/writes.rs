@@ -330,7 +330,7 @@ impl Diagnosis<'_> {
         if !matches!(self.state.absent.get(&broker)?, Absence::Killed | Absence::Exited(_) | Absence::Rolled(_)) {
             return None;
         }
-        let connection = self.state.connection(self.facts?, client, broker);
+        let connection = self.state.connection(self.engine?, client, broker);
         let drops = [connection.lost, connection.blocked].into_iter().flatten().filter(|drop| drop.at >= since);
         drops.max_by_key(|drop| drop.at)?.by
     }
@@ -338,7 +338,7 @@ impl Diagnosis<'_> {
     /// Explains a client that is refused by a dead leader's host, and asks an unreachable broker for the new leader.
     /// No request to the former leader has to time out then.
     fn blocked_refresh(&self, Wait { client, since, .. }: Wait, former: ProcessId) -> Option<Chain> {
-        let facts = self.facts?;
+        let facts = self.engine?;
         let blocked = |peer| self.state.connection(facts, client, peer).blocked;
         let last_drop = |peer| blocked(peer).map(|it| it.at).filter(|at| *at >= since);
         let is_dead = matches!(self.state.absent.get(&former)?, Absence::Killed | Absence::Exited(_));
@@ -359,7 +359,13 @@ impl Diagnosis<'_> {
 
     /// Explains a real client or a transaction coordinator whose connection to the former leader is stuck or cut.
     fn bypassed_leader(&self, wait: Wait) -> Option<Chain> {
-        let (former, _) = wait.partition.replaced?;
+        let (former, replaced_at) = wait.partition.replaced?;
+        // Whole Kafka's clients do not show their requests. One that has waited since before the election, and has lost
+        // its way to the former leader, still waits for that broker.
+        if self.state.is_whole {
+            let is_waiting = wait.since <= replaced_at && self.link(wait.client, former, wait.since).is_some();
+            return is_waiting.then(|| self.stale_leader(wait, former));
+        }
         if self.facts?.connection(wait.client, former).stalled_since.is_some() {
             return Some(self.link(wait.client, former, wait.since)?.chain().behind(Hop::Broker(former)));
         }

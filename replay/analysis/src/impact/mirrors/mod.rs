@@ -244,6 +244,7 @@ impl Flow {
 
     /// Diagnoses the oldest record that is late, or else an overdue checkpoint. `reads` is the source's.
     pub(super) fn sample(&mut self, reads: &Reads, source: &State, target: &State, facts: Option<&dyn Facts>) {
+        let has_models = facts.is_some() && !source.is_whole;
         let Some(started) = self.started else { return };
         let now = source.now;
         let waiting =
@@ -263,12 +264,12 @@ impl Flow {
             workers: &self.workers,
         };
         let (side, chain) = match (late, self.checkpoints.overdue(now)) {
-            (Some((since, id)), _) if facts.is_some() && self.undiscovered.contains(&id) => {
+            (Some((since, id)), _) if has_models && self.undiscovered.contains(&id) => {
                 diagnosis().new_partition(id, since)
             }
             (Some((since, id)), _) => diagnosis().record(id, since),
             // The checkpoints of a real mirror are not observed.
-            (None, Some((group, since))) if facts.is_some() => {
+            (None, Some((group, since))) if has_models => {
                 diagnosis().checkpoint(group, checkpoints::log_of(self.source), since)
             }
             (None, _) => return,

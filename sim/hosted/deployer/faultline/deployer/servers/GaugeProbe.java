@@ -13,8 +13,7 @@ final class GaugeProbe {
 
   private final Gauge brokerState =
       new Gauge("kafka.server:type=KafkaServer,name=BrokerState", "Value");
-  private final Gauge activeControllers =
-      new Gauge("kafka.controller:type=KafkaController,name=ActiveControllerCount", "Value");
+  private final ControllerGauge controller = new ControllerGauge();
   private final Gauge offlineDirectories =
       new Gauge("kafka.log:type=LogManager,name=OfflineLogDirectoryCount", "Value");
   private final Gauge quorumEpoch = new Gauge(RAFT, "current-epoch");
@@ -44,7 +43,7 @@ final class GaugeProbe {
         offlineDirectories.read() > 0,
         isController ? quorumEpoch.read() : Gauge.ABSENT,
         isController ? quorumLeader.read() : Gauge.ABSENT,
-        activeControllers.read() == 1);
+        controller.isActive());
   }
 
   private void emit(State state) {

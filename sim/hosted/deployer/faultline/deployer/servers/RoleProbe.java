@@ -17,7 +17,7 @@ final class RoleProbe {
 
   private static final int TIMEOUT_MS = 2000;
   private static final int CLIENT_PORT = 2181;
-  private static final Role LOOKING = new Role("Looking", 0);
+  private static final Role LOOKING = new Role("looking", 0);
 
   private final Gauge leader = bean("Leader");
   private final Gauge follower = bean("Follower");
@@ -43,9 +43,9 @@ final class RoleProbe {
 
   private String suggestedRole() {
     if (isStandalone || leader.exists()) {
-      return "Leading";
+      return "leading";
     }
-    return follower.exists() ? "Following" : LOOKING.name;
+    return follower.exists() ? "following" : LOOKING.name;
   }
 
   private Role ask(Role last) {
@@ -64,7 +64,7 @@ final class RoleProbe {
       return LOOKING;
     }
     boolean leads = mode.equals("leader") || mode.equals("standalone");
-    return new Role(leads ? "Leading" : "Following", Long.decode(field(response, "Zxid: ")));
+    return new Role(leads ? "leading" : "following", Long.decode(field(response, "Zxid: ")));
   }
 
   private static String field(String response, String label) {
