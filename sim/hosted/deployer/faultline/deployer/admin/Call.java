@@ -27,15 +27,17 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** One request of an operator. Its responses are the variants of {@code Response} in Rust. */
 final class Call {
   private final Admin admin;
-  private final Deadline deadline = new Deadline();
+  private final Deadline deadline;
 
-  Call(Admin admin) {
+  Call(Admin admin, Deadline deadline) {
     this.admin = admin;
+    this.deadline = deadline;
   }
 
   /** Returns the response to a request, unless that fails as a whole. */
@@ -122,9 +124,15 @@ final class Call {
     request.get("partitions").forEach(name -> partitions.add(partition(name)));
 
     Map<TopicPartition, String> outcomes = new LinkedHashMap<>();
-    deadline
-        .await(admin.electLeaders(type, partitions).partitions())
-        .forEach((name, error) -> outcomes.put(name, Deadline.errorName(error.orElse(null))));
+    var results = deadline.await(admin.electLeaders(type, partitions).partitions());
+    for (var result : results.entrySet()) {
+      Throwable error = result.getValue().orElse(null);
+      // The admin client follows a new controller by itself for all other requests.
+      if (error instanceof NotControllerException) {
+        throw new ExecutionException(error);
+      }
+      outcomes.put(result.getKey(), Deadline.errorName(error));
+    }
     return Map.of("partitions", outcomes);
   }
 

@@ -8,6 +8,7 @@ import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.NotControllerException;
 
 /**
  * Answers an operator's requests. Each bootstraps from scratch, like a command-line tool, unless it
@@ -27,17 +28,29 @@ final class Requests {
 
   /** Sends a request, and reports its response. */
   void answer(JsonNode command) throws InterruptedException, ReflectiveOperationException {
+    Deadline deadline = new Deadline();
+    Object response = attempt(command.get("request"), deadline);
+    while (response == null) {
+      Thread.sleep(Deadline.RETRY_BACKOFF_MS);
+      response = attempt(command.get("request"), deadline);
+    }
+    Json.emit("response", "id", command.get("id").asLong(), "response", response);
+  }
+
+  /** Returns the response, or null if the request must go to a new controller. */
+  private Object attempt(JsonNode request, Deadline deadline)
+      throws InterruptedException, ReflectiveOperationException {
     Admin admin = take();
-    Object response;
     try {
-      response = new Call(admin).send(command.get("request"));
+      Object response = new Call(admin, deadline).send(request);
       admin = keep(admin);
+      return response;
     } catch (ExecutionException failure) {
-      response = Map.of("outcome", Deadline.errorName(failure.getCause()));
+      String error = Deadline.errorName(failure.getCause());
+      return failure.getCause() instanceof NotControllerException ? null : Map.of("outcome", error);
     } finally {
       close(admin);
     }
-    Json.emit("response", "id", command.get("id").asLong(), "response", response);
   }
 
   private Admin take() {
