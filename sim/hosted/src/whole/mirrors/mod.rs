@@ -32,6 +32,10 @@ const PROPERTIES: &str = "mm2.properties";
 /// The exit status of a JVM after SIGTERM.
 const TERMINATED: i32 = 143;
 
+/// The exceptions of a task that no fault explains.
+const SETUP_ERRORS: [&str; 5] =
+    ["ConfigException", "ClassNotFoundException", "NoClassDefFoundError", "UnsatisfiedLinkError", "IllegalAccessError"];
+
 /// Time for which a flow's first worker runs alone, if only the leader can configure tasks (KAFKA-9981). A connector
 /// that begins on a follower would never mirror anything.
 const HEAD_START: Span = Span::from_secs(15);
@@ -54,8 +58,14 @@ impl Mirrors {
     fn handle_report(&mut self, text: &str, context: &mut Context<'_>) -> Result<()> {
         let Line::MirrorLog { reader, report } =
             serde_json::from_str(text).with_context(|| format!("cannot read the report {text}"))?;
-        if let Report::Failed(why) = &report {
-            bail!("cannot observe a mirror: {why}");
+        match &report {
+            Report::Failed(why) => bail!("cannot observe a mirror: {why}"),
+            Report::Crashed(trace) => {
+                if let Some(line) = trace.lines().find(|line| SETUP_ERRORS.iter().any(|error| line.contains(error))) {
+                    bail!("MirrorMaker cannot run with these properties and jars: {line}");
+                }
+            }
+            _ => {}
         }
 
         let (index, side) = Side::of_reader(reader);

@@ -56,7 +56,9 @@ impl Properties<'_> {
         let Mirror { from, to, config, .. } = self.mirror;
         let defaults = self.layout.scenario.mirror_defaults(*to).values();
         for ((name, value), (_, default)) in config.values().into_iter().zip(defaults) {
-            if value == default || MODELS_ONLY.iter().any(|prefix| name.starts_with(prefix)) {
+            // An empty value is a connector's filter that matches nothing, or else an option that is not set.
+            let is_unset = value.is_empty() && Reader::of(&name) != Some(Reader::Connector);
+            if value == default || is_unset || MODELS_ONLY.iter().any(|prefix| name.starts_with(prefix)) {
                 continue;
             }
             // The options of the source's worker come last, and replace those that it shares with the target's.
@@ -167,7 +169,7 @@ impl Properties<'_> {
 }
 
 /// Returns the alias of a cluster, which is the prefix in the names of its remote topics.
-fn alias(cluster: ClusterId) -> char {
+pub(super) fn alias(cluster: ClusterId) -> char {
     char::from(b'A' + cluster.0)
 }
 

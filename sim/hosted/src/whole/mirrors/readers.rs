@@ -5,12 +5,13 @@ use faultline_jvm::Program;
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_scenario::hosted::whole::is_exactly_once;
 use faultline_scenario::mirror::Mirror;
-use faultline_types::id::{Group, MirrorTopic, Topic, TopicPartition};
+use faultline_types::id::{Group, MirrorTopic, Topic};
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::ports::KAFKA_PORT;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::properties::alias;
 use crate::whole::layout::Layout;
 
 const WATCHED_BROKER: &str = "faultline.deployer.mirrors.WatchedBroker";
@@ -45,11 +46,13 @@ pub(super) enum Line {
 #[serde(rename_all = "snake_case")]
 pub(super) enum Report {
     /// The broker has become the leader, with this log end offset. It reports the whole log again.
-    Leads { partition: Partition, end: u64 },
+    Leads { partition: String, end: u64 },
     /// Records were committed, or the log start offset has advanced.
     Fetched { partition: Partition, start: u64, high_watermark: u64, records: Vec<Record> },
     /// The mirror has translated a group's offset `upstream` for this remote partition.
     Checkpoint { group: Group, partition: String, upstream: u64 },
+    /// A connector or a task has failed, with this stack trace.
+    Crashed(String),
     /// The reader cannot continue.
     Failed(String),
 }
@@ -90,10 +93,12 @@ pub(in crate::whole) fn add_readers(program: &mut Program, process: &Process, la
 fn task(layout: &Layout, broker: &Process, (index, mirror): (usize, &Mirror), side: Side) -> Value {
     let (sources, copies) = layout.scenario.mirrored(mirror);
     let checkpoints = Topic::of_mirror(MirrorTopic::Checkpoints, mirror.from);
-    let mut partitions = if side == Side::Source { sources } else { copies };
+    let statuses = format!("mm2-status.{}.internal", alias(mirror.from));
+    let mirrored = if side == Side::Source { sources } else { copies };
+    let mut partitions = Vec::from_iter(mirrored.iter().map(|id| (id.topic.name(), id.partition)));
     if side == Side::Target {
         let heartbeats = Topic::of_mirror(MirrorTopic::Heartbeats, mirror.from);
-        partitions.extend([heartbeats, checkpoints].map(|topic| TopicPartition { topic, partition: 0 }));
+        partitions.extend([(heartbeats.name(), 0), (checkpoints.name(), 0), (statuses.clone(), 0)]);
     }
 
     let read_committed = match side {
@@ -107,6 +112,7 @@ fn task(layout: &Layout, broker: &Process, (index, mirror): (usize, &Mirror), si
         "port": KAFKA_PORT.0,
         "read_committed": read_committed,
         "checkpoints": checkpoints.name(),
-        "partitions": Vec::from_iter(partitions.iter().map(|id| (id.topic.name(), id.partition))),
+        "statuses": statuses,
+        "partitions": partitions,
     })
 }

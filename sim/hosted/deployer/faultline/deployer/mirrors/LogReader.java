@@ -5,6 +5,7 @@ import faultline.deployer.Json;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +31,12 @@ final class LogReader implements Runnable {
   private final Fetcher fetcher;
   private final List<Cursor> cursors = new ArrayList<>();
   private final String checkpoints;
+  private final String statuses;
 
   LogReader(JsonNode task) {
     id = task.get("id").asInt();
     checkpoints = task.get("checkpoints").asText();
+    statuses = task.get("statuses").asText();
     fetcher =
         new Fetcher(
             task.get("host").asText(),
@@ -109,12 +112,15 @@ final class LogReader implements Runnable {
       }
       if (cursor.topic.equals(checkpoints)) {
         reportCheckpoint(entry.key(), entry.value());
+      } else if (cursor.topic.equals(statuses)) {
+        reportStatus(entry.value());
       } else {
         records.add(List.of(entry.offset(), entry.value().getLong(), entry.isAborted()));
       }
     }
 
-    if (!records.isEmpty() || fetched.logStart() > cursor.reportedStart) {
+    boolean hasDeleted = fetched.logStart() > cursor.reportedStart;
+    if (!records.isEmpty() || hasDeleted && !cursor.topic.equals(statuses)) {
       cursor.reportedStart = fetched.logStart();
       report(
           "fetched",
@@ -132,6 +138,14 @@ final class LogReader implements Runnable {
     String partition = Fetcher.readString(key) + "-" + key.getInt();
     long upstream = value.getLong(Short.BYTES);
     report("checkpoint", Json.object("group", group, "partition", partition, "upstream", upstream));
+  }
+
+  /** Reports a record of Connect's status topic, if it is about a failure. */
+  private void reportStatus(ByteBuffer value) {
+    JsonNode status = Json.parse(StandardCharsets.UTF_8.decode(value).toString());
+    if (status.path("state").asText().equals("FAILED")) {
+      report("crashed", status.path("trace").asText());
+    }
   }
 
   private void report(String variant, Object fields) {

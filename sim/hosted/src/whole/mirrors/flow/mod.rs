@@ -80,7 +80,7 @@ impl Flow {
                 (Some(pair), Side::Target) => pair.on_target(&records, &mut seen),
                 (None, _) => {}
             },
-            Report::Leads { partition, end } => match (self.pair(side, partition), side) {
+            Report::Leads { partition, end } => match (self.named(side, &partition), side) {
                 (Some(pair), Side::Source) => {
                     pair.source_start = pair.source_start.min(end);
                     let former_end = pair.source_log.truncate(end);
@@ -90,14 +90,18 @@ impl Flow {
                 (None, _) => {}
             },
             Report::Checkpoint { group, partition, upstream } => {
-                if let Some(pair) = Partition::parse(&partition).and_then(|remote| self.pair(Side::Target, remote)) {
+                if let Some(pair) = self.named(Side::Target, &partition) {
                     let offsets = [(pair.source, Some(upstream))].into();
                     seen.push(Observation::FetchCommitted { group, generation: -1, offsets });
                 }
             }
-            Report::Failed(_) => {}
+            Report::Crashed(_) | Report::Failed(_) => {}
         }
         seen
+    }
+
+    fn named(&mut self, side: Side, partition: &str) -> Option<&mut Pair> {
+        self.pair(side, Partition::parse(partition)?)
     }
 
     fn pair(&mut self, side: Side, Partition(id): Partition) -> Option<&mut Pair> {
