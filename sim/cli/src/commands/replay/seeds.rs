@@ -11,8 +11,8 @@ use faultline_validation::bridge::recurrence::{Answer, Expected, look_for};
 pub(super) const USUAL: u64 = 8;
 /// Most seeds to try for a failure that few seeds have.
 const MOST: u64 = 40;
-/// Seeds that show a failure this often on the models all miss it about 5 % of the time on code with the same odds.
-const EXPECTED_FAILURES: usize = 3;
+/// Seeds that should show a failure this often all miss it less than 1 % of the time.
+const EXPECTED_FAILURES: u64 = 5;
 
 /// Returns the plan with the seeds that are `step` after its own.
 pub(super) fn shifted(plan: &Plan, step: u64) -> Plan {
@@ -35,5 +35,6 @@ pub(super) fn deserved(file: &ReplayFile, expected: &Expected) -> u64 {
         look_for(expected, &finished, &result).0 == Answer::Reproduced
     };
     // The recorded seed was chosen for its failure, and says nothing about the odds.
-    (1..=MOST).filter(fails).nth(EXPECTED_FAILURES - 1).unwrap_or(MOST).max(USUAL)
+    let failures = (1..=MOST).filter(fails).count() as u64;
+    (EXPECTED_FAILURES * MOST).div_ceil(failures.max(1)).clamp(USUAL, MOST)
 }
