@@ -20,3 +20,11 @@ download() {
   echo "cannot install $1: \`$2\` exited with status $status" >&2
   exit 1
 }
+
+# Sets `jdk_25` to the directory of a JDK 25, which whole Kafka needs.
+find_jdk_25() {
+  for jdk_25 in "${FAULTLINE_JDK:-}" "${JAVA_HOME:-}" "${JAVA_HOME_25_X64:-}" /usr/lib/jvm/*; do
+    if [ -x "$jdk_25/bin/javac" ] && grep -qs '^JAVA_VERSION="25[."]' "$jdk_25/release"; then return 0; fi
+  done
+  skip "JDK 25 is missing"
+}

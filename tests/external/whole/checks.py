@@ -1,0 +1,117 @@
+"""Check what a user of whole Kafka relies on. The arguments name the checks; the default is all of them."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from common import JARS, LIGHT, SIM, expect
+
+WAN = ("fuzz", "wan-cut-two-controllers", "--keep-configuration", "--profile=wan", "--topics=1", "--rate=10")
+KILL = ("--fault=kill broker1 for 10s", *LIGHT)
+
+
+def split_brain(work: Path) -> None:
+    """The README's shrunk split brain is reproduced with real ZooKeeper, and replays exactly with a logger at TRACE."""
+    expect(work, 1, "two controllers", *WAN, "--seeds=56..57", "--deny=split-brain", "--out=split")
+    expect(work, 0, "faults", "shrink", "split/failures/56.flt", "--runs=60")
+    output = expect(work, 1, "Whole Kafka 3.9.1", "replay", "split/failures/56.min.flt", JARS)
+    assert output.startswith("reproduced"), output
+
+    trace = ("--kafka-logs=logs", "--kafka-log-level=TRACE")
+    expect(work, 1, "Two controllers were active", "replay", "split/failures/56.min.hosted.flt", JARS, *trace)
+    assert " TRACE [" in (work / "logs" / "broker1.log").read_text()
+    assert "org.apache.zookeeper.server.quorum" in (work / "logs" / "zk1.log").read_text()
+
+
+def loss(work: Path) -> None:
+    """Records that only an isolated leader has acknowledged are lost, and none with `acks=all`."""
+    run = ("run", "acks-1-loss", *LIGHT, "--max-lost=0", JARS)
+    expect(work, 1, "--max-lost 0", *run)
+    expect(work, 0, "PASS", *run, "--set=acks=all")
+
+
+def mirror(work: Path) -> None:
+    """A cut of the WAN shows as the lag of a real MirrorMaker."""
+    run = ("run", "mirror-wan-cut", *LIGHT, "--max-mirror-lag=30s", JARS)
+    expect(work, 1, "--max-mirror-lag 30s", *run)
+    expect(work, 0, "PASS", *run, "--fault=kill active.broker1 for 1s")
+
+
+def releases(work: Path) -> None:
+    """The oldest and the newest release survive the loss of a broker."""
+    for scenario, release in (("stretch-cluster", "2.8.2"), ("three-zones", "4.4.0")):
+        expect(work, 0, f"Whole Kafka {release}", "run", scenario, *KILL, "--max-lost=0", f"--kafka-jars={release}")
+
+
+def bad_jars(work: Path) -> None:
+    """Jars that are missing or damaged give an error."""
+    expect(work, 2, "--offline", "run", "--kafka-jars=3.5.0", "--offline")
+    expect(work, 0, "PASS", "run", *KILL, JARS)
+    shutil.copytree(Path(os.environ["XDG_CACHE_HOME"]) / "faultline/releases/kafka-3.9.1", work / "libs")
+    raft = work / "libs/kafka-raft-3.9.1.jar"
+    raft.write_bytes(raft.read_bytes()[:100_000])
+    expect(work, 2, raft.name, "run", "--kafka-jars=libs")
+    raft.unlink()
+    expect(work, 2, "kafka-raft", "run", "--kafka-jars=libs")
+
+
+def wait_for(what: str, condition: Callable[[], object]) -> None:
+    """Wait for a condition, for at most five minutes."""
+    deadline = time.monotonic() + 300
+    while not condition():
+        assert time.monotonic() < deadline, f"timed out waiting for {what}"
+        time.sleep(0.1)
+
+
+def jvm_of(parent: int) -> int | None:
+    """Return the child that runs the simulation, once it has started a server."""
+    for children in Path(f"/proc/{parent}/task").glob("*/children"):
+        for child in children.read_text().split():
+            if Path(f"/proc/{child}/cwd/disk/broker1").exists():
+                return int(child)
+    return None
+
+
+def interrupt(work: Path, number: int, *, hits_jvm: bool) -> tuple[int, str, str]:
+    """Signal a run or its JVM, and wait until the JVM and its files are gone. Return the run's status and output."""
+    environment = os.environ | {"FAULTLINE_JVM_TIMEOUT": "20"}
+    pipe = subprocess.PIPE
+    with subprocess.Popen([SIM, "run", *KILL, JARS], cwd=work, env=environment, stdout=pipe, stderr=pipe, text=True) as run:
+        wait_for("the JVM", lambda: run.poll() is not None or jvm_of(run.pid))
+        jvm = jvm_of(run.pid)
+        assert jvm, run.communicate()
+        files = Path(f"/proc/{jvm}/cwd").resolve()
+        os.kill(jvm if hits_jvm else run.pid, number)
+        output, errors = run.communicate(timeout=120)
+    wait_for("the clean-up", lambda: not files.exists() and not Path(f"/proc/{jvm}/cwd").exists())
+    return run.returncode, output, errors
+
+
+def signals(work: Path) -> None:
+    """A JVM that dies or hangs gives no verdict, and nothing outlives a killed `sim`."""
+    for number, message in ((signal.SIGKILL, "the JVM died"), (signal.SIGSTOP, "the JVM hung")):
+        status, output, errors = interrupt(work, number, hits_jvm=True)
+        assert (status, output) == (3, ""), (status, output)
+        assert message in errors, errors
+    interrupt(work, signal.SIGKILL, hits_jvm=False)
+
+
+def main() -> None:
+    """Run the checks."""
+    checks = {check.__name__: check for check in (split_brain, loss, mirror, releases, bad_jars, signals)}
+    for name in sys.argv[1:] or checks:
+        if name not in checks:
+            sys.exit(f"there is no check `{name}`; expected {', '.join(checks)}")
+        with tempfile.TemporaryDirectory() as work:
+            checks[name](Path(work))
+        print(f"ok: {checks[name].__doc__}", flush=True)
+
+
+if __name__ == "__main__":
+    main()
