@@ -58,6 +58,7 @@ pub(super) fn fit(scenario: &mut Scenario) {
         for mirror in &mut scenario.mirrors {
             whole::mirrors::fit(mirror, &release);
         }
+        whole::mirror_start::extend_warm_up(scenario);
     } else if adapts_replication(&scenario.cluster.kafka) {
         fit_replication(scenario);
     }

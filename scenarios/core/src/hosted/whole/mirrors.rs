@@ -91,6 +91,9 @@ pub(super) fn notes(mirror: &Mirror, release: &str) -> Vec<String> {
     if mirror.config.connect.deployment_mode == MirrorMode::Connect {
         notes.push("a dedicated MirrorMaker with its internal REST API runs in place of Kafka Connect".to_owned());
     }
+    if mirror.config.connect.sync_group_offsets_enabled && !mirror.stands_by {
+        notes.push("MirrorMaker looks every 3 s for the consumer groups that start with the run".to_owned());
+    }
     if let Some(version) = mirror.config.client_version.as_ref().filter(|version| *version != release) {
         notes.push(format!("MirrorMaker runs as Kafka {release} instead of {version}, to match the jars"));
     }

@@ -6,6 +6,7 @@
 pub(crate) mod clients;
 pub(crate) mod faults;
 mod limits;
+pub mod mirror_start;
 pub(crate) mod mirrors;
 mod release;
 
@@ -47,6 +48,10 @@ pub fn host(scenario: &mut Scenario, release: &str, jars: BTreeMap<String, Strin
     }
 
     notes.extend(substitutes(scenario, release));
+    if mirror_start::extend_warm_up(scenario) {
+        let seconds = scenario.phases.warm_up.as_ms() / 1_000;
+        notes.push(format!("the warm-up takes {seconds} s, so that MirrorMaker runs before the first fault"));
+    }
     let left_out = support::unsupported_kinds(scenario);
     if !left_out.is_empty() {
         notes.push(format!("random faults leave out what whole Kafka cannot run: {}", left_out.join(", ")));

@@ -14,6 +14,7 @@ use anyhow::{Context as _, Result, bail};
 use faultline_jvm::{Event, Program, data_path};
 use faultline_run::whole::Status;
 use faultline_scenario::deployment::{Process, ProcessKind};
+use faultline_scenario::hosted::whole::mirror_start::head_start;
 use faultline_scenario::mirror::Mirror;
 use faultline_types::guest::Phase;
 use faultline_types::id::ProcessId;
@@ -35,10 +36,6 @@ const TERMINATED: i32 = 143;
 /// The exceptions of a task that no fault explains.
 const SETUP_ERRORS: [&str; 5] =
     ["ConfigException", "ClassNotFoundException", "NoClassDefFoundError", "UnsatisfiedLinkError", "IllegalAccessError"];
-
-/// Time for which a flow's first worker runs alone, if only the leader can configure tasks (KAFKA-9981). A connector
-/// that begins on a follower would never mirror anything.
-const HEAD_START: Span = Span::from_secs(15);
 
 /// The mirrors of a run.
 #[derive(Clone, Debug)]
@@ -122,8 +119,7 @@ fn first_worker(layout: &Layout, index: usize) -> ProcessId {
 fn first_start(layout: &Layout, mirror: &Mirror, is_first: bool) -> String {
     // A standby starts long after the topics exist, and perhaps while its source is down.
     let topics = if mirror.stands_by { BTreeSet::new() } else { properties::topics(&layout.scenario, mirror) };
-    let must_wait = !is_first && !properties::has_rest(&layout.scenario, mirror);
-    let delay = if must_wait { HEAD_START } else { Span::ZERO };
+    let delay = if is_first { Span::ZERO } else { head_start(&layout.scenario, mirror) };
     let source = json!({ "bootstrap.servers": layout.bootstrap(mirror.from) });
     json!({ "source": source, "topics": topics, "delay_ms": delay.as_ms() }).to_string()
 }

@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::Scenario;
-use faultline_scenario::hosted::whole::{is_exactly_once, mirror_properties};
+use faultline_scenario::hosted::whole::mirror_properties;
+use faultline_scenario::hosted::whole::mirror_start::has_internal_rest;
 use faultline_scenario::mirror::{Mirror, offset_syncs};
 use faultline_types::id::ClusterId;
-use faultline_types::kafka::connect::{MirrorMode, Reader, SourceWorkerConfig, followers_can_reconfigure};
+use faultline_types::kafka::connect::{MirrorMode, Reader, SourceWorkerConfig};
 
 use crate::whole::layout::Layout;
 
@@ -43,11 +44,6 @@ pub(super) fn file(layout: &Layout, mirror: &Mirror, host: &str) -> String {
 /// Returns the names of the source topics that a flow mirrors.
 pub(super) fn topics(scenario: &Scenario, mirror: &Mirror) -> BTreeSet<String> {
     scenario.mirrored(mirror).0.iter().map(|partition| partition.topic.name()).collect()
-}
-
-/// Returns whether a flow's followers can reach their leader. Exactly-once needs that, to fence old tasks (KIP-618).
-pub(super) fn has_rest(scenario: &Scenario, mirror: &Mirror) -> bool {
-    followers_can_reconfigure(&mirror.config.connect) || is_exactly_once(scenario, mirror)
 }
 
 impl Properties<'_> {
@@ -99,7 +95,10 @@ impl Properties<'_> {
         // The scenario's filters apply to the user's names of topics, which the clusters do not have.
         self.set_between(from, to, "topics", Vec::from_iter(topics(scenario, mirror)).join(","));
         self.all.remove(&format!("{}->{}.topics.exclude", alias(from), alias(to)));
-        if scenario.mirror_context(mirror).late_groups_read.is_none() && !scenario.groups_of_mirror(mirror).is_empty() {
+        let has_old_groups =
+            scenario.mirror_context(mirror).late_groups_read.is_none() && !scenario.groups_of_mirror(mirror).is_empty();
+        // A refresh during a fault can restart the checkpoint task, so only a mirror that syncs offsets gets extra ones.
+        if has_old_groups && connect.sync_group_offsets_enabled {
             self.set_between(from, to, "refresh.groups.enabled", true);
             self.set_between(from, to, "refresh.groups.interval.seconds", GROUP_REFRESH_SECONDS);
         }
@@ -144,7 +143,7 @@ impl Properties<'_> {
 
     /// Lets followers reach their leader (KIP-710). A single worker needs no server for that.
     fn add_rest(&mut self, host: &str) {
-        if self.mirror.workers.len() > 1 && has_rest(&self.layout.scenario, self.mirror) {
+        if self.mirror.workers.len() > 1 && has_internal_rest(&self.layout.scenario, self.mirror) {
             self.set("dedicated.mode.enable.internal.rest", true);
             self.set("listeners", format!("http://{host}:{REST_PORT}"));
         }
