@@ -9,6 +9,7 @@ use faultline_analysis::timeline::metadata::is_step;
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Observer, Simulation, Unacknowledged};
+use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::id::{ClusterId, FaultId, ProcessId, SessionId, TopicPartition, Zxid};
 use faultline_types::observation::{Observation, Observed, ZkClientState, ZkRole};
@@ -34,6 +35,8 @@ pub struct Board {
     partitions: BTreeMap<(ClusterId, TopicPartition), ReplicaSet>,
     paused: BTreeMap<ProcessId, Instant>,
     guests: GuestBoard,
+    /// Whether the servers are only polled, so that their offsets and zxids are unknown.
+    is_polled: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -96,6 +99,7 @@ impl Board {
             partitions: BTreeMap::new(),
             paused: BTreeMap::new(),
             guests: GuestBoard::default(),
+            is_polled: false,
         }
     }
 
@@ -103,6 +107,11 @@ impl Board {
     #[must_use]
     pub fn with_topics(self, topics: TopicNames) -> Self {
         Self { topics, ..self }
+    }
+
+    /// Leaves out the state that is not observed, if the run is one of whole Kafka.
+    pub(crate) fn of_scenario(self, scenario: &Scenario) -> Self {
+        Self { is_polled: crate::hosted::is_whole(scenario), ..self }
     }
 
     fn on_down(&mut self, who: ProcessId, what: &Observation) {
@@ -172,6 +181,7 @@ impl Board {
 
         for (_, who) in self.deployment.zookeepers() {
             let state = match self.zookeepers.get(&who) {
+                Some(Server { role, .. }) if self.is_polled => format!("{role:?}").to_lowercase(),
                 Some(Server { role, epoch, last_zxid }) => {
                     format!("{:?}, epoch {epoch}, last zxid {last_zxid}", role).to_lowercase()
                 }
@@ -208,8 +218,12 @@ impl Board {
     fn partitions(&self, out: &mut String) {
         let name = |id: &ProcessId| self.deployment.name(*id).to_owned();
         for (&(cluster, partition), state) in self.partitions.iter().take(MAX_LINES) {
-            let leaders: Vec<_> =
+            let mut leaders: Vec<_> =
                 state.leaders.iter().map(|(epoch, who)| format!("{} (epoch {epoch})", name(who))).collect();
+            // A poll shows that an epoch has begun, but not that its leader has resigned.
+            if self.is_polled {
+                leaders.drain(..leaders.len().saturating_sub(1));
+            }
             let leaders = if leaders.is_empty() { "no leader".to_owned() } else { leaders.join(" and ") };
             let isr: Vec<_> = state.isr.iter().map(ToString::to_string).collect();
             let replicas: Vec<_> = state
@@ -217,12 +231,12 @@ impl Board {
                 .iter()
                 .map(|(who, offsets)| format!("{} {}/{}", name(who), offsets.leo, offsets.high_watermark))
                 .collect();
+            let offsets = if self.is_polled { String::new() } else { format!("; LEO/HW {}", replicas.join(", ")) };
             let _ = writeln!(
                 out,
-                "  partition    {}: {leaders}, ISR {}; LEO/HW {}",
+                "  partition    {}: {leaders}, ISR {}{offsets}",
                 partition_name(cluster, partition, &self.topics, &self.deployment),
-                isr.join(","),
-                replicas.join(", ")
+                isr.join(",")
             );
         }
         if self.partitions.len() > MAX_LINES {

@@ -44,6 +44,7 @@ impl Head {
     /// Creates a position at the start of a run.
     pub fn new(run: Run) -> Self {
         let board = Board::new(run.deployment().clone()).with_topics(TopicNames::of(run.scenario()));
+        let board = board.of_scenario(run.scenario());
         Self { run, board, steps: 0 }
     }
 

@@ -124,7 +124,8 @@ impl Report<'_> {
         }
 
         // No setting is a fix for a crash of the simulator, and `sim explain` takes only a replay file.
-        let text = if group.law == PANIC || group.replay.is_none() {
+        // It tests no changes on Kafka's own code.
+        let text = if group.law == PANIC || group.replay.is_none() || self.impacts.covered.code.is_some() {
             "No change was tested.".to_owned()
         } else {
             format!("No change was tested. `{}` on the replay file searches for one.", command(["explain"]))

@@ -13,6 +13,7 @@ use faultline_types::id::ProcessId;
 use faultline_types::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
 use faultline_types::time::{Instant, Span};
 
+use crate::hosted::is_whole;
 use crate::result::RunResult;
 use crate::text::details::rows;
 use crate::text::moment;
@@ -132,6 +133,10 @@ impl<'a> SplitBrains<'a> {
         if self.paused_since(overlap).is_some() {
             return Some(("paused", self.unawareness(overlap)));
         }
+        // The other mechanisms differ in the state of a session, which whole Kafka does not show.
+        if is_whole(self.scenario) {
+            return None;
+        }
         if self.expiry(overlap).is_some_and(|expiry| expiry.resigned.is_some()) {
             return Some(("expired-without-quorum", self.election(overlap)));
         }
@@ -186,6 +191,11 @@ impl<'a> SplitBrains<'a> {
             [false, false] => {}
         }
 
+        if is_whole(self.scenario) {
+            return format!(
+                "{new} created /controller again. The expiry of sessions is not observed; see ZooKeeper's logs."
+            );
+        }
         let Some(Expiry { leader, at, timeout, resigned }) = self.expiry(overlap) else {
             return format!("{new} found no /controller znode, although ZooKeeper had not expired {stale}'s session.");
         };
@@ -219,6 +229,9 @@ impl<'a> SplitBrains<'a> {
         }
         if self.is_kraft(overlap) {
             return format!("{stale} had not yet handled any message with the new epoch.");
+        }
+        if is_whole(self.scenario) {
+            return format!("The state of {stale}'s ZooKeeper client is not observed; see its log.");
         }
         match self.session_state(overlap.stale, overlap.from) {
             Some((since, ZkClientState::Disconnected)) => format!(

@@ -93,6 +93,10 @@ impl Session {
         if !self.has_coverage {
             summary.reached.clear();
         }
+        if self.logs.is_some() {
+            // Whole Kafka does not show it, and a share of 0 % would claim that it never happened.
+            summary.reached.remove("truncation");
+        }
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
 
         let base = spec.base().map_err(Failure::Input)?;
