@@ -64,6 +64,8 @@ final class EndOffsets {
     properties.merge(ConsumerConfig.CLIENT_ID_CONFIG, "-end-offsets", (id, end) -> "" + id + end);
     KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    // The consumer warns of each end offset of a partition that is not assigned. It never polls.
+    consumer.assign(partitions);
 
     long interval = task.get("end_offsets_every_ns").asLong();
     while (true) {

@@ -26,9 +26,6 @@ final class Member implements ConsumerRebalanceListener {
   /** Null unless this is a consume-transform-produce application. */
   private final Transformer transformer;
 
-  /** Whether the member uses the consumer protocol, whose member epochs stand for generations. */
-  private final boolean hasEpochs;
-
   private final Set<TopicPartition> owned = new HashSet<>();
 
   /** The generation as last reported. */
@@ -41,7 +38,6 @@ final class Member implements ConsumerRebalanceListener {
     this.reader = reader;
     this.transformer = transformer;
     this.commitsAfterPoll = task.get("commits_after_poll").asBoolean();
-    this.hasEpochs = task.get("properties").path("group.protocol").asText().equals("consumer");
     List<String> topics = Applications.topics(Applications.partitions(task.get("partitions")));
     reader.consumer().subscribe(topics, this);
   }
@@ -54,7 +50,7 @@ final class Member implements ConsumerRebalanceListener {
       }
       ConsumerRecords<byte[], byte[]> records = reader.poll();
       // With KIP-848, the member epoch advances without a callback if the assignment stays.
-      if (hasEpochs && reader.consumer().groupMetadata().generationId() > generation) {
+      if (reader.isAsync() && reader.consumer().groupMetadata().generationId() > generation) {
         reportAssignment();
       }
 

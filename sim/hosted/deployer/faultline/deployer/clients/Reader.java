@@ -33,11 +33,17 @@ final class Reader {
   /** The timeout of a poll, as in the models. */
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
+  /** The pause after an empty poll that has not waited itself. */
+  private static final Duration IDLE_PAUSE = Duration.ofMillis(20);
+
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final String resetPolicy;
 
   /** Whether positions may pass markers, aborted records or compacted ones. */
   private final boolean hasGaps;
+
+  /** Whether the consumer uses the consumer protocol, and so has a network thread (KIP-848). */
+  private final boolean isAsync;
 
   /** The positions as last reported. */
   private final Map<TopicPartition, Long> positions = new HashMap<>();
@@ -53,10 +59,11 @@ final class Reader {
   Reader(JsonNode task) {
     resetPolicy = task.get("properties").get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG).asText();
     hasGaps = task.get("has_gaps").asBoolean();
+    isAsync = task.get("properties").path("group.protocol").asText().equals("consumer");
     consumer = create(task);
   }
 
-  static KafkaConsumer<byte[], byte[]> create(JsonNode task) {
+  private static KafkaConsumer<byte[], byte[]> create(JsonNode task) {
     Properties properties =
         Applications.known(task.get("properties"), ConsumerConfig.configNames());
     properties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
@@ -69,6 +76,10 @@ final class Reader {
 
   KafkaConsumer<byte[], byte[]> consumer() {
     return consumer;
+  }
+
+  boolean isAsync() {
+    return isAsync;
   }
 
   Map<TopicPartition, Long> positions() {
@@ -91,7 +102,9 @@ final class Reader {
   ConsumerRecords<byte[], byte[]> poll() {
     ConsumerRecords<byte[], byte[]> records = ConsumerRecords.empty();
     try {
-      records = consumer.poll(POLL_TIMEOUT);
+      // While its coordinator is out of reach, the asynchronous consumer spins for the whole
+      // timeout. That would take far longer to simulate than everything else.
+      records = consumer.poll(isAsync ? Duration.ZERO : POLL_TIMEOUT);
     } catch (InvalidOffsetException error) {
       reset(error);
     }
@@ -107,6 +120,10 @@ final class Reader {
           scan(partition);
         }
       }
+    }
+
+    if (isAsync && records.isEmpty()) {
+      Applications.sleep(IDLE_PAUSE.toNanos());
     }
     return records;
   }
