@@ -32,6 +32,13 @@ pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Inst
     checkers.collect()
 }
 
+/// Returns whether a run on whole Kafka ended without the log of some partition's leader, so that records may have been
+/// lost unnoticed.
+pub fn has_unread_log(scenario: &Scenario, results: &CheckResults) -> bool {
+    let mut of_acks = results.reports.iter().filter(|report| report.law == Invariant::AckStable);
+    whole_kafka(&scenario.cluster.kafka).is_some() && of_acks.any(|it| matches!(it.outcome, Outcome::NotJudged(_)))
+}
+
 /// Makes a checker infer the voters of the current cluster's metadata quorum, whose log is not observed.
 pub(super) fn infer_voters(checker: &mut InvariantChecker, scenario: &Scenario) {
     let Some(quorum) = scenario.cluster.kafka.kraft_quorum() else { return };
