@@ -134,7 +134,7 @@ impl KafkaJars {
         let rate = scenario.workload.records_per_second;
         let seconds = (scenario.phases.warm_up + scenario.phases.faults).as_ms() / 1_000;
         // A campaign has no schedule yet, and lightens its own load.
-        if u64::from(rate) * seconds > MANY_RECORDS && !schedule.faults.is_empty() {
+        if rate > ASSUMED_RATE && u64::from(rate) * seconds > MANY_RECORDS && !schedule.faults.is_empty() {
             note(&format!(
                 "{rate} records/s are slow on Kafka's code; a run with `--rate {ASSUMED_RATE}` is much faster"
             ));
