@@ -28,22 +28,25 @@ final class ControllerGauge {
       wasRegistered = true;
       return bean.read() == 1;
     }
-    return wasRegistered && isActiveInRegistry();
+    // Older releases leave the gauge at 1 after the controller has resigned, but reset its counts.
+    return wasRegistered && readRegistry(NAME) == 1 && readRegistry("GlobalTopicCount") > 0;
   }
 
-  private static boolean isActiveInRegistry() {
-    MetricName name = new MetricName(GROUP, TYPE, NAME, null, BEAN);
+  private static long readRegistry(String gaugeName) {
+    String bean = GROUP + ":type=" + TYPE + ",name=" + gaugeName;
+    MetricName name = new MetricName(GROUP, TYPE, gaugeName, null, bean);
     for (String owner : OWNERS) {
       try {
         Object registry = Class.forName(owner).getMethod("defaultRegistry").invoke(null);
         Object metric = ((MetricsRegistry) registry).allMetrics().get(name);
         return metric instanceof com.yammer.metrics.core.Gauge<?> gauge
-            && gauge.value() instanceof Number number
-            && number.intValue() == 1;
+                && gauge.value() instanceof Number number
+            ? number.longValue()
+            : 0;
       } catch (ReflectiveOperationException error) {
         continue;
       }
     }
-    return false;
+    return 0;
   }
 }
