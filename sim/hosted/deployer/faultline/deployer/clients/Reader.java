@@ -54,6 +54,9 @@ final class Reader {
   /** The partitions that have been reset since their assignment. */
   private final Set<TopicPartition> sought = new HashSet<>();
 
+  /** The partitions that are paused until their reset has found a position. */
+  private final Set<TopicPartition> seeking = new HashSet<>();
+
   private long nextScanAt = System.nanoTime();
 
   Reader(JsonNode task) {
@@ -97,6 +100,7 @@ final class Reader {
     partitions.forEach(positions::remove);
     partitions.forEach(halted::remove);
     partitions.forEach(sought::remove);
+    partitions.forEach(seeking::remove);
   }
 
   ConsumerRecords<byte[], byte[]> poll() {
@@ -171,6 +175,9 @@ final class Reader {
     }
     try {
       moveTo(partition, consumer.position(partition, Duration.ZERO));
+      if (seeking.remove(partition)) {
+        consumer.resume(List.of(partition));
+      }
     } catch (TimeoutException error) {
       // The consumer is still looking the position up, or validating it.
     } catch (InvalidOffsetException error) {
@@ -231,6 +238,11 @@ final class Reader {
   }
 
   private void seekByPolicy(TopicPartition partition) {
+    // The first record would not show the new position if a gap precedes it.
+    if (hasGaps) {
+      consumer.pause(List.of(partition));
+      seeking.add(partition);
+    }
     if (resetPolicy.equals("latest")) {
       consumer.seekToEnd(List.of(partition));
     } else {
