@@ -91,6 +91,10 @@ impl History {
 
 fn pass_on(translated: Translated, out: &mut Output) {
     for seen in translated.seen.into_iter().filter(|seen| !is_observed_by_engine(&seen.what)) {
+        // The translator lets a member report its group's state, and the timeline would take it for the coordinator.
+        if matches!(seen.what, Observation::GroupState { .. }) {
+            continue;
+        }
         out.observe(seen.process, seen.what);
     }
     for retold in translated.retold {
