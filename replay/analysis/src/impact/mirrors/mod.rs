@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_scenario::extras::whole_kafka;
 use faultline_scenario::mirror::late_partitions;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
@@ -158,6 +159,13 @@ impl Flow {
         self.checkpoints.on_worker(seen);
         match &seen.what {
             Observation::MirrorTasks { .. } => _ = self.started.get_or_insert(seen.at),
+            // Whole Kafka's workers report no tasks. A standby is not to blame for the time before its start.
+            Observation::Up
+                if state.scenario.mirrors[self.index].stands_by
+                    && whole_kafka(&state.scenario.cluster.kafka).is_some() =>
+            {
+                self.started.get_or_insert(seen.at);
+            }
             Observation::MirrorBegins { partition, .. } => {
                 self.undiscovered.retain(|other| other != partition);
                 self.in_flight.remove(&(worker, *partition));

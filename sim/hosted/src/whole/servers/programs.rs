@@ -105,7 +105,9 @@ fn probe_properties(host: &str, id: impl ToString, is_first: bool) -> Vec<(Strin
 fn metadata_properties(node: &Node<'_>) -> [(String, String); 4] {
     let scenario = node.layout.scenario_of(node.process.cluster);
     let workload = &scenario.workload;
-    let topics = workload.all_topics().chain(workload.internal_topics()).map(|topic| topic.name());
+    // The final logs of remote topics show which lost records still have a copy.
+    let remote = scenario.topics_of_mirrors().into_iter().map(|(topic, ..)| topic).filter(|it| it.source().is_some());
+    let topics = workload.all_topics().chain(remote).chain(workload.internal_topics()).map(|topic| topic.name());
 
     // The selector `coordinator-of` needs the leaders of these partitions.
     let clients = node.layout.deployment_of(node.process.cluster).clients();
