@@ -137,6 +137,9 @@ impl Deployer for KafkaDeployer {
             Event::Line(line) if mirrors::is_report(line) => self.parts.mirrors.handle(process, event, &mut context),
             _ => self.parts.all_mut()[Parts::index(process)].handle(process, event, &mut context),
         };
+        if self.parts.admins.is_set_up(process.id) {
+            self.parts.clients.on_topics_created(process.cluster, &mut context);
+        }
         result.with_context(|| format!("{} at {now}", process.name))
     }
 

@@ -57,7 +57,17 @@ struct Admin {
 impl Admins {
     pub(super) fn new(layout: &Layout) -> Self {
         let admins = layout.deployment.processes.iter().filter(|process| process.kind == ProcessKind::Admin);
-        Self(admins.map(|process| (process.id, Admin::default())).collect())
+        let mut all = BTreeMap::new();
+        for Process { id, cluster, .. } in admins {
+            let is_set_up = topics::initial(layout.scenario_of(*cluster), layout.deployment_of(*cluster)).is_empty();
+            all.insert(*id, Admin { is_set_up, ..Admin::default() });
+        }
+        Self(all)
+    }
+
+    /// Returns whether a process is an admin client that has no topic left to create.
+    pub(super) fn is_set_up(&self, process: ProcessId) -> bool {
+        self.0.get(&process).is_some_and(|admin| admin.is_set_up)
     }
 }
 

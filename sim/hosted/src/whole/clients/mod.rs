@@ -18,7 +18,7 @@ use faultline_jvm::{Event, Program};
 use faultline_run::whole::{Order, Status};
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_types::guest::Phase;
-use faultline_types::id::ProcessId;
+use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::time::Instant;
 
 use self::gaps::Gaps;
@@ -42,6 +42,8 @@ pub(super) struct Clients {
 #[derive(Clone, Debug, Default)]
 struct Client {
     has_run: bool,
+    /// Whether it waits for the admin client. A real producer would create a missing topic, with the brokers' defaults.
+    awaits_topics: bool,
     /// Whether its bootstrap name resolves to another cluster.
     is_redirected: bool,
     /// The time from which its script counts, once that has come.
@@ -59,8 +61,27 @@ impl Clients {
                 ProcessKind::Producer { .. } | ProcessKind::Consumer { .. } | ProcessKind::Session { .. }
             )
         });
-        let all = clients.map(|process| (process.id, Client::default())).collect();
+        let mut all = BTreeMap::new();
+        for process in clients {
+            let awaits_topics = !matches!(process.kind, ProcessKind::Session { .. });
+            all.insert(process.id, Client { awaits_topics, ..Client::default() });
+        }
         Self { all, gaps: Gaps::new(layout), is_final: false }
+    }
+
+    /// Lets the clients of a cluster begin, unless they have.
+    pub(super) fn on_topics_created(&mut self, cluster: ClusterId, context: &mut Context<'_>) {
+        for (id, client) in &mut self.all {
+            if context.layout.process(*id).cluster != cluster || !std::mem::take(&mut client.awaits_topics) {
+                continue;
+            }
+            context.send(*id, "begin".to_owned());
+            // The wait has discarded the earlier commands.
+            client.on_started(*id, context);
+            if self.is_final {
+                context.send(*id, "final".to_owned());
+            }
+        }
     }
 }
 
@@ -89,8 +110,11 @@ impl Part for Clients {
     fn program(&self, process: &Process, layout: &Layout) -> Program {
         let (class, mut task) = tasks::of(process, &self.all[&process.id], &self.gaps, layout);
         task["is_final"] = self.is_final.into();
-        let command = vec![format!("faultline.deployer.clients.{class}"), task.to_string()];
-        Program { commands: vec![command], ..Program::default() }
+        let mut commands = vec![vec![format!("faultline.deployer.clients.{class}"), task.to_string()]];
+        if self.all[&process.id].awaits_topics {
+            commands.insert(0, vec!["faultline.deployer.clients.AwaitTopics".to_owned()]);
+        }
+        Program { commands, ..Program::default() }
     }
 
     fn handle(&mut self, process: &Process, event: Event, context: &mut Context<'_>) -> Result<()> {
