@@ -1,8 +1,8 @@
 //! Checks a flow whose workers are opaque, from the committed logs of its source and its target.
 //!
 //! The observer of those logs reports in a worker's name. A record that arrives is a `Poll` and a `SendOk`. An
-//! `EndOffset` is the source's high watermark. A `PositionReset` goes back if the source has lost records, and forward if
-//! it has deleted some. A `FetchCommitted` is the source offset in a checkpoint.
+//! `EndOffset` is the source's high watermark. A `PositionReset` goes back if the source has lost records, and forward
+//! if it has deleted some. A `FetchCommitted` is the source offset in a checkpoint.
 
 use faultline_types::observation::{Observation, Observed};
 

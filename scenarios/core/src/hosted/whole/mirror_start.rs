@@ -24,8 +24,8 @@ pub fn has_internal_rest(scenario: &Scenario, mirror: &Mirror) -> bool {
     followers_can_reconfigure(&mirror.config.connect) || is_exactly_once(scenario, mirror)
 }
 
-/// Returns the time for which a flow's first worker runs alone. A connector that begins on a follower would never mirror
-/// anything, unless it can reach its leader (KAFKA-9981).
+/// Returns the time for which a flow's first worker runs alone. A connector that begins on a follower would never
+/// mirror anything, unless it can reach its leader (KAFKA-9981).
 pub fn head_start(scenario: &Scenario, mirror: &Mirror) -> Span {
     if mirror.workers.len() == 1 || has_internal_rest(scenario, mirror) {
         return Span::ZERO;

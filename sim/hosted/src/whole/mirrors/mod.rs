@@ -1,7 +1,7 @@
 //! MirrorMaker's workers, and the records that they have mirrored.
 //!
-//! A worker is the release's `MirrorMaker`, and reports nothing. A reader in each broker of its two clusters reports the
-//! committed records instead, so a fault of a worker or of a link does not distort the lag.
+//! A worker is the release's `MirrorMaker`, and reports nothing. A reader in each broker of its two clusters reports
+//! the committed records instead, so a fault of a worker or of a link does not distort the lag.
 
 mod flow;
 mod log;

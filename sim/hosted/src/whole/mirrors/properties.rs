@@ -97,7 +97,8 @@ impl Properties<'_> {
         self.all.remove(&format!("{}->{}.topics.exclude", alias(from), alias(to)));
         let has_old_groups =
             scenario.mirror_context(mirror).late_groups_read.is_none() && !scenario.groups_of_mirror(mirror).is_empty();
-        // A refresh during a fault can restart the checkpoint task, so only a mirror that syncs offsets gets extra ones.
+        // A refresh during a fault can restart the checkpoint task, so only a mirror that syncs offsets gets extra
+        // ones.
         if has_old_groups && connect.sync_group_offsets_enabled {
             self.set_between(from, to, "refresh.groups.enabled", true);
             self.set_between(from, to, "refresh.groups.interval.seconds", GROUP_REFRESH_SECONDS);
@@ -118,8 +119,8 @@ impl Properties<'_> {
         let heartbeats = self.fit(connect.heartbeats_topic_replication_factor, from);
         self.set_between(to, from, "heartbeats.topic.replication.factor", heartbeats);
 
-        // Heartbeats need a worker on the source. A Connect cluster has none. With an opposite mirror, that worker would
-        // join the other one's group, and disable its connectors.
+        // Heartbeats need a worker on the source. A Connect cluster has none. With an opposite mirror, that worker
+        // would join the other one's group, and disable its connectors.
         let has_opposite = scenario.mirrors.iter().any(|other| (other.from, other.to) == (to, from));
         if has_opposite || connect.deployment_mode == MirrorMode::Connect {
             self.set_between(to, from, "emit.heartbeats.enabled", false);
