@@ -16,8 +16,7 @@ public final class Load {
   /** Writes 10 records per second for at most ten minutes, and prints a line for each one read. */
   public static void main(String[] arguments) throws InterruptedException {
     Map<String, Object> writer = Map.of("bootstrap.servers", arguments[0]);
-    Map<String, Object> reader =
-        Map.of("bootstrap.servers", arguments[0], "group.id", "readers");
+    Map<String, Object> reader = Map.of("bootstrap.servers", arguments[0], "group.id", "readers");
     var bytes = new ByteArrayDeserializer();
     try (var producer =
             new KafkaProducer<>(writer, new ByteArraySerializer(), new ByteArraySerializer());

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measure the CPU time and the memory of whole Kafka, on Linux. Run `sim` on the jars once before, to fill its cache."""
+"""Measure the CPU time and the memory of whole Kafka, on Linux. Run `sim` on the jars once first, to fill its cache."""
 
 import argparse
 import json
@@ -47,7 +47,10 @@ class Meter:
 def follow(command: Sequence[str | Path], work: Path, results: Path | None = None) -> tuple[Meter, dict[int, float]]:
     """Run `sim`. Return its cost, and the CPU seconds at which each number of results was first seen."""
     began, progress = time.monotonic(), {0: 0.0}
-    with (work / "output").open("w") as output, subprocess.Popen(command, cwd=work, stdout=output, stderr=output) as sim:
+    with (
+        (work / "output").open("w") as output,
+        subprocess.Popen(command, cwd=work, stdout=output, stderr=output) as sim,
+    ):
         meter = Meter([sim.pid])
         while sim.poll() is None:
             if time.monotonic() - began > LIMIT:
@@ -117,7 +120,10 @@ def real(libs: Path, work: Path) -> None:
     records = work / "records"
     with records.open("w") as output:
         outputs = [subprocess.DEVNULL] * 3 + [output.fileno()]
-        started = [subprocess.Popen(it, stdout=out, stderr=subprocess.DEVNULL) for it, out in zip(commands, outputs, strict=True)]
+        started = [
+            subprocess.Popen(it, stdout=out, stderr=subprocess.DEVNULL)
+            for it, out in zip(commands, outputs, strict=True)
+        ]
     try:
         deadline = time.monotonic() + 180
         while records.stat().st_size == 0:

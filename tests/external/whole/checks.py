@@ -82,7 +82,9 @@ def interrupt(work: Path, number: int, *, hits_jvm: bool) -> tuple[int, str, str
     """Signal a run or its JVM, and wait until the JVM and its files are gone. Return the run's status and output."""
     environment = os.environ | {"FAULTLINE_JVM_TIMEOUT": "20"}
     pipe = subprocess.PIPE
-    with subprocess.Popen([SIM, "run", *KILL, JARS], cwd=work, env=environment, stdout=pipe, stderr=pipe, text=True) as run:
+    with subprocess.Popen(
+        [SIM, "run", *KILL, JARS], cwd=work, env=environment, stdout=pipe, stderr=pipe, text=True
+    ) as run:
         wait_for("the JVM", lambda: run.poll() is not None or jvm_of(run.pid))
         jvm = jvm_of(run.pid)
         assert jvm, run.communicate()

@@ -16,7 +16,13 @@ LIGHT = ("--topics=1", "--rate=5")
 def sim(work: Path, *words: str | Path, limit: int = 900, **environment: str) -> tuple[int, str]:
     """Run the program in a directory. Return its exit status and all that it printed, standard output first."""
     done = subprocess.run(
-        [SIM, *words], cwd=work, env=os.environ | environment, capture_output=True, text=True, timeout=limit, check=False
+        [SIM, *words],
+        cwd=work,
+        env=os.environ | environment,
+        capture_output=True,
+        text=True,
+        timeout=limit,
+        check=False,
     )
     return done.returncode, done.stdout + done.stderr
 

@@ -553,6 +553,7 @@ impl InvariantChecker {
                 }
                 if *cause == DownCause::DiskLost && broker.is_none() {
                     self.quorum.on_disk_lost(process, self.seen.roster.node(process));
+                    self.on_unseen_disk_loss(process);
                     self.assess_survivors(at);
                     self.check_log.set_leaderless(self.quorum.is_lost());
                 }

@@ -1,5 +1,6 @@
 //! Dispatch of observations of the KRaft metadata quorum.
 
+use faultline_types::id::ProcessId;
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::kraft::voters::Voters;
 use faultline_types::observation::{Observation, Observed};
@@ -43,6 +44,20 @@ impl InvariantChecker {
             for batch in &batches.0 {
                 self.on_metadata_committed(batch.base_offset, batch.epoch, &batch.records, observed);
             }
+        }
+    }
+
+    /// Handles a lost disk if the metadata store is not observed. A ZooKeeper server or a static voter then votes without
+    /// its data, so committed metadata may be gone. Records that this costs are still counted as lost.
+    pub(super) fn on_unseen_disk_loss(&mut self, process: ProcessId) {
+        let is_static_voter = self.seen.roster.node(process).is_some() && !self.quorum.is_dynamic();
+        let votes = is_static_voter || self.seen.roster.server(process).is_some();
+        if !votes || !self.seen.preconditions.are_logs_unseen() {
+            return;
+        }
+        self.check_log.on_forgotten(LostTransactions::Kafkas);
+        for partition in 0..self.seen.roster.config.partitions.len() {
+            self.seen.preconditions.on_forgotten(partition);
         }
     }
 

@@ -1,6 +1,6 @@
 //! Adapts the checks to partial observations, such as those of real hosts or of whole Kafka.
 
-use faultline_invariants::{Family, Invariant, InvariantChecker, Outcome, Visibility};
+use faultline_invariants::{Family, Invariant, InvariantChecker, InvariantReport, Outcome, Visibility};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::expect::{Expect, Gauge, Measure, Severity, Total};
@@ -32,11 +32,16 @@ pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Inst
     checkers.collect()
 }
 
-/// Returns whether a run on whole Kafka ended without the log of some partition's leader, so that records may have been
-/// lost unnoticed.
-pub fn has_unread_log(scenario: &Scenario, results: &CheckResults) -> bool {
-    let mut of_acks = results.reports.iter().filter(|report| report.law == Invariant::AckStable);
-    whole_kafka(&scenario.cluster.kafka).is_some() && of_acks.any(|it| matches!(it.outcome, Outcome::NotJudged(_)))
+/// Returns whether a run on whole Kafka may have lost records that its final logs do not show as lost. A partition's log
+/// was not read, or clients missed a record that it has, as when Kafka has aborted a committed transaction.
+pub fn may_hide_loss(scenario: &Scenario, results: &CheckResults) -> bool {
+    let hides = |report: &InvariantReport| {
+        matches!(
+            (report.law, &report.outcome),
+            (Invariant::AckStable, Outcome::NotJudged(_)) | (Invariant::LostWrite, Outcome::Broken(_))
+        )
+    };
+    whole_kafka(&scenario.cluster.kafka).is_some() && results.reports.iter().any(hides)
 }
 
 /// Makes a checker infer the voters of the current cluster's metadata quorum, whose log is not observed.

@@ -40,7 +40,7 @@ pub(super) fn assume(container: &Container, pods: Range<usize>, nodes: &mut [Sou
         // Voters that are listed by other names, such as those of Services, are matched in order.
         let in_order = voters.get(index).filter(|_| is_controller && !voters.iter().any(is_listed));
         let id = voters.iter().find(|(_, host)| *host == pod).or(in_order).map_or(start + index, |(id, _)| *id);
-        node.set("node.id", &id.to_string());
+        node.set("node.id", id.to_string());
         ids.push(id.to_string());
     }
 

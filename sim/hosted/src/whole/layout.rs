@@ -90,7 +90,8 @@ impl Layout {
 /// Returns a valid and unused host name for a process, whose own name contains the user's names of sites and clusters.
 fn host_name(process: &str, taken: &[Unit]) -> String {
     let is_valid = |letter: &char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '.');
-    let mut name: String = process.chars().map(|it| if is_valid(&it) { it.to_ascii_lowercase() } else { '-' }).collect();
+    let mut name: String =
+        process.chars().map(|it| if is_valid(&it) { it.to_ascii_lowercase() } else { '-' }).collect();
     if !name.starts_with(|letter: char| letter.is_ascii_alphabetic()) {
         name.insert(0, 'h');
     }

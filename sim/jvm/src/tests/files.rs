@@ -48,9 +48,9 @@ fn a_power_loss_may_keep_a_prefix_of_the_writes() {
 }
 
 #[test]
-fn the_kernel_writes_files_back_after_30_seconds() {
+fn only_a_closed_file_is_written_back_after_30_seconds() {
     let Some(found) = after(0, 31_000, |sim| sim.crash_host(HOST, Loss::Unsynced)) else { return };
-    assert_eq!(found, ("Synced-later renamed".to_owned(), false));
+    assert_eq!(found, ("synced renamed".to_owned(), true));
 }
 
 #[test]

@@ -174,7 +174,10 @@ impl RunResult {
         let mut denied = violations::name_denied(&finished.judgement, &mut findings);
         denied.extend(outside::name_gate(scenario, &finished.judgement, &harm, &mut findings));
         applications::add_findings(&review, &mut findings);
-        findings.sort_by_key(|finding| Reverse(finding.status));
+        // Whole Kafka shows few gauges, and a warning about one that it lacks must not displace what happened.
+        let is_whole = faultline_run::whole::is_whole(scenario);
+        let is_aside = |finding: &Finding| is_whole && violations::is_unmeasured(finding);
+        findings.sort_by_key(|finding| (Reverse(finding.status), is_aside(finding)));
 
         let (mut causes, mut minor_causes) = causes::of(scenario, finished, &findings, &impact);
         applications::add_causes(&review, &findings, &mut causes, &mut minor_causes);

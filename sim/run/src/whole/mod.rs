@@ -119,5 +119,8 @@ pub(crate) fn status(sim: &Simulation<Node>, process: ProcessId) -> Option<Statu
 /// # Panics
 /// If the process is a model.
 pub(crate) fn order(sim: &Simulation<Node>, process: ProcessId, order: Order) {
-    backend_of::<Attached>(sim.process(process)).expect("only Kafka's own programs take orders").0.order(process, order);
+    backend_of::<Attached>(sim.process(process))
+        .expect("only Kafka's own programs take orders")
+        .0
+        .order(process, order);
 }

@@ -201,7 +201,7 @@ impl Admin {
                 bail!("Kafka {} does not create the topic {name}: {why}", context.layout.release);
             }
             Report::Response { id, response } if id == self.last_request => {
-                self.on_response(response.into(), process, context)
+                self.on_response(response.into(), process, context);
             }
             Report::Response { .. } => {}
             Report::Configs { id, stored } => {

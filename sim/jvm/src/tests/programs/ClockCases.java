@@ -13,7 +13,8 @@ final class ClockCases {
     Thread.sleep(30_000);
     Instant instant = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     long passed = (reference.getAsLong() - start) / 1_000_000;
-    Case.say(instant + " " + System.currentTimeMillis() + " " + new Date().getTime() + " " + passed);
+    Case.say(
+        instant + " " + System.currentTimeMillis() + " " + new Date().getTime() + " " + passed);
   }
 
   static void elapsed() throws Exception {

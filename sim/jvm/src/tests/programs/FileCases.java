@@ -31,9 +31,7 @@ final class FileCases {
     log.write(ByteBuffer.wrap("synced".getBytes(UTF_8)));
     log.force(true);
     log.write(ByteBuffer.wrap("-later".getBytes(UTF_8)));
-    try (RandomAccessFile access = new RandomAccessFile(file("log").toFile(), "rw")) {
-      access.write('S');
-    }
+    new RandomAccessFile(file("log").toFile(), "rw").write('S');
     try (FileOutputStream stream = new FileOutputStream(file("old").toFile())) {
       stream.write("renamed".getBytes(UTF_8));
     }

@@ -52,7 +52,8 @@ final class SocketCases {
 
   static void deaf() throws Exception {
     try (ServerSocket server = new ServerSocket(PORT);
-        Socket _ = server.accept()) {
+        Socket client = server.accept()) {
+      Case.say("accepted " + client.getInetAddress().getHostName());
       Thread.sleep(Long.MAX_VALUE);
     }
   }

@@ -89,12 +89,12 @@ final class ThreadCases {
         () ->
             map.computeIfAbsent(
                 "key",
-                _ -> {
+                unused -> {
                   LockSupport.parkNanos(1_000_000_000);
                   return "first";
                 }));
     Thread.sleep(1);
-    Case.say(map.computeIfAbsent("key", _ -> "second") + " " + map.get("key"));
+    Case.say(map.computeIfAbsent("key", unused -> "second") + " " + map.get("key"));
   }
 
   static void executors() throws Exception {
@@ -110,7 +110,7 @@ final class ThreadCases {
     try (var executor = Executors.newSingleThreadScheduledExecutor()) {
       executor.schedule(() -> Case.say("scheduled"), 1, TimeUnit.SECONDS);
       var future = new CompletableFuture<String>().orTimeout(3, TimeUnit.SECONDS);
-      Case.say(future.exceptionallyAsync(_ -> "future timed out").get());
+      Case.say(future.exceptionallyAsync(unused -> "future timed out").get());
     }
   }
 
@@ -125,7 +125,7 @@ final class ThreadCases {
   }
 
   static void spinning() throws Exception {
-    for (long end = System.nanoTime() + 3_000_000; System.nanoTime() < end; ) {
+    for (long end = System.nanoTime() + 50_000_000_000L; System.nanoTime() < end; ) {
       Thread.onSpinWait();
     }
     Case.say("clock");

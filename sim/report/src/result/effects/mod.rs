@@ -26,7 +26,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::checks::checker::CheckResults;
-use faultline_analysis::checks::partial::has_unread_log;
+use faultline_analysis::checks::partial::may_hide_loss;
 use faultline_analysis::impact::bounds::{blocked_times, has_mirrored, has_reads};
 use faultline_analysis::impact::consumption::Consumption;
 use faultline_analysis::impact::harm::{ClientStall, Condition, Harm, PartitionOutage};
@@ -517,7 +517,7 @@ impl Effects<'_> {
         // The records of a partition that a step left impaired may exist only on a broker that never returns.
         let is_measured = !finished.judgement.ended_early
             && impact.impaired_partitions == 0
-            && !has_unread_log(self.scenario, &finished.judgement);
+            && !may_hide_loss(self.scenario, &finished.judgement);
         if impact.summary.counts.sent > 0 && impact.lost_records() == 0 && is_measured {
             let has_uncommitted = impact.transactions.total().is_some_and(|counts| counts.uncommitted_records > 0);
             let except = if has_uncommitted { " (those of aborted transactions do not count)" } else { "" };

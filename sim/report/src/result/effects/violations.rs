@@ -24,6 +24,8 @@ use crate::text::{command, moment};
 
 /// Maximum number of candidate bugs to name; the rest are counted.
 const MAX_DEFECTS: usize = 3;
+/// The label of an expectation that was not observed, and does not fail the run.
+const UNMEASURED: &str = "warning, expectation not measurable";
 
 /// Returns the reports with the user's names for topics in their violations and notes.
 pub(crate) fn with_names(finished: &Finished, topics: &TopicNames) -> Vec<InvariantReport> {
@@ -69,11 +71,16 @@ pub(crate) fn findings(finished: &Finished, topics: &TopicNames) -> Vec<Finding>
             (true, true) => "expectation not met",
             (true, false) => "expectation not measurable",
             (false, true) => "warning, expectation not met",
-            (false, false) => "warning, expectation not measurable",
+            (false, false) => UNMEASURED,
         };
         findings.push(Finding::new(Kind::Expectation, format!("{label}: {}", met.what)).harmless_if(!met.fails()));
     }
     findings
+}
+
+/// Returns whether a finding only says that an expectation was not observed.
+pub(crate) fn is_unmeasured(finding: &Finding) -> bool {
+    finding.kind == Kind::Expectation && finding.text.starts_with(UNMEASURED)
 }
 
 /// Words the expectations that stand for `--deny ID` like gates, and returns their results.

@@ -95,10 +95,14 @@ final class Call {
   private static Object state(String topic, TopicPartitionInfo partition) {
     Node leader = partition.leader();
     return Json.object(
-        "partition", new TopicPartition(topic, partition.partition()),
-        "leader", leader == null || leader.id() < 0 ? null : leader.id(),
-        "replicas", ids(partition.replicas()),
-        "isr", ids(partition.isr()));
+        "partition",
+        new TopicPartition(topic, partition.partition()),
+        "leader",
+        leader == null || leader.id() < 0 ? null : leader.id(),
+        "replicas",
+        ids(partition.replicas()),
+        "isr",
+        ids(partition.isr()));
   }
 
   private Object createTopics(JsonNode definitions) throws InterruptedException {

@@ -37,9 +37,12 @@ final class Quorum {
     Throwable error = quorum.retry();
     Object outcome =
         Json.object(
-            "is_sent", quorum.isSent,
-            "error", Deadline.errorName(error),
-            "message", error == null ? "" : error.toString());
+            "is_sent",
+            quorum.isSent,
+            "error",
+            Deadline.errorName(error),
+            "message",
+            error == null ? "" : error.toString());
     Json.emit("quorum", "id", command.get("id").asLong(), "outcome", outcome);
     Requests.close(quorum.admin);
   }

@@ -51,13 +51,14 @@ final class ZooKeeperShell {
 
   private static Object ignoring(Class<?> watcher) {
     InvocationHandler handler =
-        (proxy, method, arguments) ->
-            switch (method.getName()) {
-              case "equals" -> proxy == arguments[0];
-              case "hashCode" -> 0;
-              case "toString" -> "zookeeper-shell";
-              default -> null;
-            };
+        (proxy, method, arguments) -> {
+          return switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "hashCode" -> 0;
+            case "toString" -> "zookeeper-shell";
+            default -> null;
+          };
+        };
     return Proxy.newProxyInstance(watcher.getClassLoader(), new Class<?>[] {watcher}, handler);
   }
 }

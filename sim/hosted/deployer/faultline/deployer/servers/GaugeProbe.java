@@ -50,11 +50,16 @@ final class GaugeProbe {
     reported = state;
     Json.emit(
         "gauges",
-        "is_running", state.isRunning,
-        "has_offline_log_dir", state.hasOfflineDirectory,
-        "quorum_epoch", state.epoch < 0 ? null : state.epoch,
-        "quorum_leader", state.leader < 0 ? null : state.leader,
-        "is_active", state.isActive);
+        "is_running",
+        state.isRunning,
+        "has_offline_log_dir",
+        state.hasOfflineDirectory,
+        "quorum_epoch",
+        state.epoch < 0 ? null : state.epoch,
+        "quorum_leader",
+        state.leader < 0 ? null : state.leader,
+        "is_active",
+        state.isActive);
   }
 
   private record State(

@@ -78,12 +78,18 @@ final class LogReader {
 
     Json.emit(
         "log",
-        "partition", partition.name(),
-        "leads", partition.leader() == Integer.getInteger("faultline.id"),
-        "leader_epoch", partition.epoch(),
-        "isr", partition.isr(),
-        "last_segment", lastBase,
-        "batches", batches);
+        "partition",
+        partition.name(),
+        "leads",
+        partition.leader() == Integer.getInteger("faultline.id"),
+        "leader_epoch",
+        partition.epoch(),
+        "isr",
+        partition.isr(),
+        "last_segment",
+        lastBase,
+        "batches",
+        batches);
   }
 
   private static Object batch(ByteBuffer batch) throws IOException {

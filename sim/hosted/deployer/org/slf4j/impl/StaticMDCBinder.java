@@ -4,7 +4,6 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 
 /** Ignores diagnostic contexts. SLF4J looks for this class by its name. */
-@SuppressWarnings("checkstyle:AbbreviationAsWordInName")
 public final class StaticMDCBinder {
   private StaticMDCBinder() {}
 

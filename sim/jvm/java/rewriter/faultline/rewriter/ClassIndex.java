@@ -25,7 +25,9 @@ import java.util.zip.ZipFile;
 
 /** The classes of a class path, and which of them have static fields for each process. */
 final class ClassIndex {
-  /** Libraries without state that matters, or with native code. All processes share their fields. */
+  /**
+   * Libraries without state that matters, or with native code. All processes share their fields.
+   */
   private static final List<String> SHARED =
       List.of(
           "scala/",
@@ -157,7 +159,7 @@ final class ClassIndex {
   }
 
   private Summary summary(String name) {
-    return summaries.computeIfAbsent(name, _ -> summarise(name, parse(name)));
+    return summaries.computeIfAbsent(name, unused -> summarise(name, parse(name)));
   }
 
   private static Summary summarise(String name, ClassModel model) {

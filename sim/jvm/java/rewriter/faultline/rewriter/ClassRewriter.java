@@ -112,18 +112,23 @@ final class ClassRewriter {
   }
 
   private void rewriteInstruction(CodeBuilder code, CodeElement element) {
-    switch (element) {
-      case FieldInstruction field -> rewriteField(code, field);
-      case InvokeInstruction call -> rewriteCall(code, call);
-      case InvokeDynamicInstruction call -> rewriteReferences(code, call);
-      default -> code.with(element);
+    if (element instanceof FieldInstruction field) {
+      rewriteField(code, field);
+    } else if (element instanceof InvokeInstruction call) {
+      rewriteCall(code, call);
+    } else if (element instanceof InvokeDynamicInstruction call) {
+      rewriteReferences(code, call);
+    } else {
+      code.with(element);
     }
   }
 
   private void rewriteField(CodeBuilder code, FieldInstruction field) {
     boolean isStatic = field.opcode() == Opcode.GETSTATIC || field.opcode() == Opcode.PUTSTATIC;
     String owner =
-        isStatic ? index.holderOf(field.owner().asInternalName(), field.name().stringValue()) : null;
+        isStatic
+            ? index.holderOf(field.owner().asInternalName(), field.name().stringValue())
+            : null;
     if (owner == null) {
       code.with(field);
     } else if (field.opcode() == Opcode.GETSTATIC) {

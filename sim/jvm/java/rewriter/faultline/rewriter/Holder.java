@@ -101,7 +101,7 @@ final class Holder {
     code.labelBinding(missing).pop();
     id(code.new_(type).dup().invokespecial(type, "<init>", MTD_void)).ldc(className);
     code.invokestatic(STATICS, "begin", MethodTypeDesc.of(CD_void, CD_Object, CD_int, CD_String));
-    Label start = code.newBoundLabel();
+    final Label start = code.newBoundLabel();
     code.nop();
     String parent = model.superclass().orElseThrow().asInternalName();
     if (index.isIsolated(parent)) {
@@ -127,7 +127,8 @@ final class Holder {
         "get$" + field,
         MethodTypeDesc.of(fieldType),
         PUBLIC_STATIC,
-        code -> code.invokestatic(type, "$self", self).getfield(type, field, fieldType).return_(kind));
+        code ->
+            code.invokestatic(type, "$self", self).getfield(type, field, fieldType).return_(kind));
     out.withMethodBody(
         "set$" + field,
         MethodTypeDesc.of(CD_void, fieldType),

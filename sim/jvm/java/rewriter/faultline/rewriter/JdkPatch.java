@@ -216,8 +216,10 @@ public final class JdkPatch {
       throw new UncheckedIOException(error);
     }
     if (owner.methods().stream()
-        .noneMatch(it -> it.methodName().equalsString(parts[1]) && it.methodType().isMethodType(type))) {
-      unused.add("a method that fits " + target + ", which it would call as " + type.displayDescriptor());
+        .noneMatch(
+            it -> it.methodName().equalsString(parts[1]) && it.methodType().isMethodType(type))) {
+      unused.add(
+          "a method that fits " + target + ", which it would call as " + type.displayDescriptor());
     }
     code.invokestatic(Bytecode.kernel(parts[0]), parts[1], type);
   }
@@ -248,7 +250,9 @@ public final class JdkPatch {
           call(code, CD_void, arguments);
         }
         case NOTICE -> callKernel(code, target, MTD_void);
-        default -> {}
+        default -> {
+          // The call precedes each return.
+        }
       }
     }
 

@@ -88,7 +88,7 @@ final class MonitorRewriter implements CodeTransform {
     }
     code.invokestatic(MONITORS, "enter", ON_OBJECT);
 
-    Label start = code.newBoundLabel();
+    final Label start = code.newBoundLabel();
     Bytecode.load(code, Bytecode.arguments(type, method));
     Opcode call = Bytecode.isStatic(method) ? Opcode.INVOKESTATIC : Opcode.INVOKESPECIAL;
     code.invoke(call, type, body, method.methodTypeSymbol(), false);
@@ -127,18 +127,21 @@ final class MonitorRewriter implements CodeTransform {
   }
 
   private static void replace(CodeBuilder code, CodeElement element) {
-    switch (element) {
-      case MonitorInstruction monitor -> {
-        boolean enters = monitor.opcode() == Opcode.MONITORENTER;
-        code.invokestatic(MONITORS, enters ? "enter" : "exit", ON_OBJECT);
-      }
-      case ExceptionCatch it when it.catchType().isEmpty() && it.tryStart() == it.handler() -> {
-        // A handler that covers its own monitorexit would keep C1 from compiling the method.
-      }
-      case InvokeInstruction call when hook(call) != null ->
-          code.invokestatic(MONITORS, hook(call), Bytecode.asStatic(call, CD_Object));
-      default -> code.with(element);
+    if (element instanceof MonitorInstruction monitor) {
+      boolean enters = monitor.opcode() == Opcode.MONITORENTER;
+      code.invokestatic(MONITORS, enters ? "enter" : "exit", ON_OBJECT);
+    } else if (element instanceof InvokeInstruction call && hook(call) != null) {
+      code.invokestatic(MONITORS, hook(call), Bytecode.asStatic(call, CD_Object));
+    } else if (!coversItself(element)) {
+      code.with(element);
     }
+  }
+
+  /** Finds the handler of a monitorexit's own failure, which would keep C1 from compiling. */
+  private static boolean coversItself(CodeElement element) {
+    return element instanceof ExceptionCatch handler
+        && handler.catchType().isEmpty()
+        && handler.tryStart() == handler.handler();
   }
 
   /** Returns the kernel's replacement for a method of {@code Object}, or null. */

@@ -128,17 +128,20 @@ final class Unit {
     if (machine.process != null) {
       Logs.note(machine, loss == Loss.MEMORY ? "is killed" : "is killed, and may lose data");
     }
+    machine.disk.writeBack();
     stop();
-    boolean hasLost =
-        switch (loss) {
-          case MEMORY -> false;
-          case PAGE_CACHE -> machine.disk.losePower(true, key);
-          case UNSYNCED -> machine.disk.losePower(false, key);
-          case DISK -> machine.disk.erase();
-        };
-    if (hasLost) {
+    if (loseData(loss, key)) {
       effects.lostData(machine);
     }
+  }
+
+  private boolean loseData(Loss loss, long key) throws IOException {
+    return switch (loss) {
+      case MEMORY -> false;
+      case PAGE_CACHE -> machine.disk.losePower(true, key);
+      case UNSYNCED -> machine.disk.losePower(false, key);
+      case DISK -> machine.disk.erase();
+    };
   }
 
   /** Ends the unit with its run. */

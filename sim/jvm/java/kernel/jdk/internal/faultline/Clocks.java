@@ -9,12 +9,6 @@ public final class Clocks {
   /** The uptime that {@code nanoTime} adds, since programs take 0 for "never". */
   private static final long UPTIME = 1_000 * SECOND;
 
-  /**
-   * The clock reads without a wait that count as a millisecond of spinning. Far more than any work
-   * makes, so that a few further log lines do not change a run.
-   */
-  private static final int READS_PER_MILLISECOND = 20_000;
-
   private Clocks() {}
 
   /** Replaces {@link System#nanoTime} in the JDK. */
@@ -56,9 +50,9 @@ public final class Clocks {
       return;
     }
     Fiber self = Scheduler.current;
-    if (!self.isLogging && ++self.clockReads >= READS_PER_MILLISECOND && Scheduler.isInProcess()) {
+    if (!self.isLogging && ++self.clockReads >= self.spin.limit() && Scheduler.isInProcess()) {
       self.clockReads = 0;
-      Scheduler.delay(Scheduler.MILLISECOND);
+      Scheduler.delay(self.spin.charge());
     }
   }
 }

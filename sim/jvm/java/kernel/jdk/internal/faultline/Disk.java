@@ -96,7 +96,7 @@ public final class Disk {
       known = new DirtyFile(file.link());
       dirty.put(file.inode(), known);
     }
-    long growth = known.record(++writes, position, length);
+    long growth = known.record(file.descriptor().get(), ++writes, position, length);
     written += growth;
     used += growth;
     free -= growth;
@@ -183,6 +183,11 @@ public final class Disk {
     sweepAt = 2 * dirty.size() + FIRST_SWEEP;
   }
 
+  /** Writes back what the kernel would have. It must precede a kill, which closes all files. */
+  public void writeBack() {
+    dirty.values().forEach(DirtyFile::writeBack);
+  }
+
   /** Forgets the fsyncs of a process that has ended. Its writes stay in the page cache. */
   public void processEnded() {
     syncs.clear();
@@ -204,7 +209,7 @@ public final class Disk {
   public boolean erase() throws IOException {
     closeAll();
     delete(directory());
-    boolean hadData = used > 0;
+    final boolean hadData = used > 0;
     used = 0;
     written = 0;
     freed = 0;

@@ -40,6 +40,7 @@ public final class Fiber extends Continuation {
   int clockReads;
 
   int emptyPolls;
+  final Spin spin = new Spin();
 
   /** Whether it formats a log line, which must leave no trace in the run. */
   boolean isLogging;

@@ -24,9 +24,6 @@ public final class Scheduler {
   /** The least time by which a timed wait is late. It is Linux's default timer slack. */
   private static final long SLACK = 50_000;
 
-  /** The switches at one instant after which the threads count as spinning together. */
-  private static final int MAX_SWITCHES = 20_000;
-
   /** The polls without a result that are free. A thread that makes more counts as spinning. */
   private static final int FREE_POLLS = 4;
 
@@ -118,12 +115,14 @@ public final class Scheduler {
     }
 
     for (int switches = 0; !process.runnable.isEmpty(); switches++) {
-      Fiber fiber = takeFirst(process.runnable);
-      if (switches >= MAX_SWITCHES) {
-        timers.add(fiber, monotonic + MILLISECOND);
-        continue;
+      if (switches >= process.spin.limit()) {
+        // The threads keep waking each other.
+        long deadline = monotonic + process.spin.charge();
+        process.runnable.forEach(fiber -> timers.add(fiber, deadline));
+        process.runnable.clear();
+        return;
       }
-      resume(fiber);
+      resume(takeFirst(process.runnable));
       if (process.haltStatus != null) {
         environment.exited(process.machine, process.haltStatus);
         return;

@@ -26,6 +26,7 @@ public final class SimulatedProcess {
   final long key;
   final ArrayList<Fiber> fibers = new ArrayList<>();
   final ArrayList<Fiber> runnable = new ArrayList<>();
+  final Spin spin = new Spin();
   final Timers timers = new Timers();
   final Monitors.Table monitors = new Monitors.Table();
   final Statics.Table statics = new Statics.Table();

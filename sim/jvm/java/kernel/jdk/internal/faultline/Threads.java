@@ -118,7 +118,7 @@ public final class Threads {
   }
 
   private static AtomicInteger counter(String name, int first) {
-    return Scheduler.process().counters.computeIfAbsent(name, _ -> new AtomicInteger(first));
+    return Scheduler.process().counters.computeIfAbsent(name, unused -> new AtomicInteger(first));
   }
 
   /** Returns the common pool of the caller's process. */
@@ -216,7 +216,9 @@ public final class Threads {
     }
   }
 
-  /** Returns whether the collector would shut down a simulated executor, at a time of its choice. */
+  /**
+   * Returns whether the collector would shut down a simulated executor, at a time of its choice.
+   */
   public static boolean isExecutor(Cleaner cleaner, Object object) {
     return Scheduler.isSimulated() && object instanceof ExecutorService;
   }
