@@ -19,7 +19,7 @@ def main() -> None:
             if status == 2:  # It needs all of its topics.
                 load = LIGHT[1:]
                 _, models = sim(Path(work), "run", name, *load)
-            is_kraft = "mode: kraft" in (library / f"{name}.yaml").read_text()
+            is_kraft = "(KRaft)" in models
             status, whole = sim(Path(work), "run", name, *load, f"--kafka-jars={'4.1.2' if is_kraft else '3.9.1'}")
         statuses.append(status)
         print(f"{name}\n  models: {models.splitlines()[0]}\n  Kafka:  {whole.splitlines()[0]}", flush=True)

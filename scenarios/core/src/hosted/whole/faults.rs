@@ -15,8 +15,7 @@ pub(super) fn of_fault(fault: &Fault) -> Option<String> {
     let reason = match fault {
         Fault::AuthFailed { .. } => "no event can be injected into ZooKeeper's client; use `pause` or `cut`",
         Fault::DamageIndexes { .. } => "files cannot be damaged; use `host-crash`, after which logs are recovered too",
-        Fault::FailDisk { dir: Some(_), .. } => "a host's log directories share one disk; remove `dir`",
-        Fault::FailDisk { ops, .. } if !ops.write && !ops.sync => CACHED_READS,
+        Fault::FailDisk { dir: None, ops, .. } if !ops.write && !ops.sync => CACHED_READS,
         Fault::SlowDisk { sync: Span::ZERO, .. } | Fault::DiskRate { write: None, iops: None, .. } => CACHED_READS,
         Fault::Step(step) => return of_operation(&step.operation),
         Fault::Cut { .. }

@@ -54,7 +54,7 @@ pub(crate) fn flag() -> Arg {
 /// Returns `--offline` for the commands that read no cluster files.
 pub(crate) fn offline_flag() -> Arg {
     let help = "Let Maven fetch nothing for --kafka-jars. A release that is not in the cache is then an error";
-    crate::input::render::offline_flag().help(help).help_heading(HEADING)
+    crate::input::render::offline_flag().help(help).help_heading(HEADING).hide_short_help(true)
 }
 
 /// The jars of a command, if it was given any. Dropping this ends their JVMs.
