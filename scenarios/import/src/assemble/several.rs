@@ -549,7 +549,7 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     evidence.resize_with(clusters.len(), Evidence::default);
     topics.msk_clusters = evidence.iter().filter_map(|facts| Some(facts.msk.as_ref()?.identity.clone())).collect();
     let listeners = evidence.iter().map(|facts| facts.listeners.clone()).collect();
-    let unmodelled = evidence.iter().map(|facts| facts.unmodelled.clone()).collect();
+    let mut unmodelled = Vec::from_iter(evidence.iter().map(|facts| facts.unmodelled.clone()));
     let mut censuses = Vec::new();
     let mut findings = Findings::default();
     let mut parts = Vec::new();
@@ -618,6 +618,9 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
         for mirror in flows.mirrors(&mut scenario, &mut findings) {
             let unread = findings.assumptions[known..].iter().filter(|note| matches!(note.kind, NoteKind::Unread(_)));
             all_notes[usize::from(mirror.from.0)].extend(unread.cloned());
+            if let Some(key) = flows.exactly_once_key(mirror.to) {
+                unmodelled[usize::from(mirror.to.0)].add_exactly_once(key);
+            }
             flows.add(mirror, &mut scenario, &mut findings);
         }
     }

@@ -131,7 +131,11 @@ fn describe_guess(cluster: &Scenario, acks: Acks, doubted: Option<&str>) -> Stri
     }
     let acks = if acks == Acks::All { "all" } else { "1" };
     let is_default_unknown = cluster.cluster.kafka.version == FIXED && !cluster.cluster.kafka.is_kraft();
-    let older = if is_default_unknown { " (before Kafka 3.0, the default is 1)" } else { "" };
+    let older = match acks {
+        _ if is_default_unknown => " (before Kafka 3.0, the default is 1)",
+        "1" => " (the default of clients as old as the cluster)",
+        _ => "",
+    };
     format!("acks={acks}, since no client file sets it{older}; pass one that does, or --set acks=N.")
 }
 

@@ -18,6 +18,7 @@ mod tests;
 pub(crate) mod unread;
 mod values;
 
+use faultline_scenario::hosted::whole::EXACTLY_ONCE;
 use faultline_scenario::mirror::{LagBound, MAX_WORKERS, Mirror, offset_syncs};
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
@@ -279,6 +280,13 @@ impl Flows {
     /// Returns the file that configures them.
     pub(super) fn file(&self) -> &str {
         &self.source.file
+    }
+
+    /// Returns the key that makes the workers of a target write in transactions, if the file has it.
+    pub(super) fn exactly_once_key(&self, target: ClusterId) -> Option<String> {
+        let cluster = self.clusters.iter().find(|cluster| cluster.part == usize::from(target.0))?;
+        let key = format!("{}.{EXACTLY_ONCE}", cluster.end.alias);
+        self.source.value(&key)?.eq_ignore_ascii_case("enabled").then_some(key)
     }
 
     /// Returns the enabled flows, with their workers next to their targets.

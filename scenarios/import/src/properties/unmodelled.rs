@@ -77,6 +77,8 @@ pub(crate) struct Unmodelled {
     kept: ProcessProperties,
     /// The names of the others. Their values are not held.
     left_out: BTreeMap<Reason, BTreeSet<String>>,
+    /// The keys of the mirrors' kept properties as their files have them, with a cluster's prefix.
+    mirror_keys: BTreeSet<String>,
 }
 
 impl Unmodelled {
@@ -108,6 +110,19 @@ impl Unmodelled {
         }
     }
 
+    /// Makes the mirrors into the cluster write in transactions, as the line with this key does.
+    pub(crate) fn add_exactly_once(&mut self, key: String) {
+        let kept = self.kept.entry(whole::MIRRORS.to_owned()).or_default();
+        kept.insert(whole::EXACTLY_ONCE.to_owned(), "enabled".to_owned());
+        self.mirror_keys.insert(key);
+    }
+
+    /// Iterates over the keys of the kept properties, as the user's files have them.
+    fn kept_keys(&self) -> impl Iterator<Item = &String> {
+        let of_servers = self.kept.iter().filter(|(owner, _)| *owner != whole::MIRRORS);
+        of_servers.flat_map(|(_, properties)| properties.keys()).chain(&self.mirror_keys)
+    }
+
     fn add(&mut self, process: String, source: &Source, is_modelled: impl Fn(&str) -> bool) {
         let kept = self.kept.entry(process).or_default();
         for property in source.options() {
@@ -134,15 +149,14 @@ pub fn keep_unmodelled_properties(import: &mut Import) {
     });
 
     // The import has reported these as ignored.
-    let kept = BTreeSet::from_iter(unmodelled.iter().flat_map(|own| own.kept.values()).flat_map(BTreeMap::keys));
+    let kept = BTreeSet::from_iter(unmodelled.iter().flat_map(Unmodelled::kept_keys));
     for entry in scenario.not_simulated.extract_if(.., |entry| kept.contains(&entry.setting)) {
         remarks.retain(|remark| !remark.calls_ignored(&entry));
     }
     if !kept.is_empty() {
         remarks.iter_mut().for_each(|remark| remark.unlist_ignored(|name| kept.iter().any(|it| *it == name)));
         remarks.retain(|remark| !remark.is_empty());
-        remarks
-            .push(Remark::notice(format!("Kafka gets these properties, which only the models ignore: {}", list(kept))));
+        remarks.push(Remark::notice(format!("Kafka gets these properties, which the models ignore: {}", list(kept))));
     }
 
     let mut left_out: BTreeMap<Reason, BTreeSet<&String>> = BTreeMap::new();
@@ -152,7 +166,10 @@ pub fn keep_unmodelled_properties(import: &mut Import) {
     if !left_out.is_empty() {
         let groups =
             Vec::from_iter(left_out.into_iter().map(|(why, names)| format!("{} ({})", list(names), why.label())));
-        remarks.push(Remark::notice(format!("Kafka runs without these properties: {}", groups.join("; "))));
+        remarks.push(Remark::notice(format!(
+            "the simulation replaces or leaves out these properties: {}",
+            groups.join("; ")
+        )));
     }
 }
 
@@ -180,7 +197,7 @@ fn reason_against(key: &str, value: &str) -> Option<Reason> {
     }
 
     let is_flag = is_listed("true false yes no", &value.to_ascii_lowercase());
-    if is_flag || value.parse::<f64>().is_ok_and(f64::is_finite) {
+    if is_flag || is_decimal(value) {
         return None;
     }
     let is_own = |item: &str| OWN_PACKAGES.iter().any(|package| item.starts_with(package));
@@ -193,6 +210,13 @@ fn reason_against(key: &str, value: &str) -> Option<Reason> {
         return if items.all(is_own) { None } else { Some(Reason::PlugIn) };
     }
     Some(if value.starts_with('/') { Reason::Path } else { Reason::UnknownText })
+}
+
+/// Returns whether a value is a number such as `-1` or `0.5`.
+fn is_decimal(value: &str) -> bool {
+    let unsigned = value.strip_prefix(['-', '+']).unwrap_or(value);
+    let digits = unsigned.replacen('.', "", 1);
+    !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 fn is_listed(list: &str, word: &str) -> bool {
@@ -224,6 +248,8 @@ mod tests {
     fn only_properties_that_can_apply_are_kept() {
         for (key, value, reason) in [
             ("num.network.threads", "5", None),
+            ("log.cleaner.io.buffer.load.factor", "0.9", None),
+            ("acme.gateway", "10.0.0.1", Some(Reason::UnknownText)),
             ("compression.type", "gzip", None),
             ("compression.type", "lz4", Some(Reason::Unsupported)),
             ("log.message.format.version", "2.8-IV1", None),
@@ -262,5 +288,22 @@ mod tests {
         let remarks = Remark::lines(&import.remarks).concat();
         assert!(remarks.contains("`ssl.key.password` (security)"), "{remarks}");
         assert!(!(remarks + &import.scenario.to_yaml()).contains("hunter2"));
+    }
+
+    #[test]
+    fn a_mirror_is_exactly_once_only_if_its_target_has_the_property() {
+        for (alias, expected) in [("b", true), ("a", false)] {
+            let file = format!(
+                "clusters=a,b\na.bootstrap.servers=a:9092\nb.bootstrap.servers=b:9092\na->b.enabled=true\n\
+                 {alias}.exactly.once.source.support=enabled\n"
+            );
+            let files = Files { mirror_makers: &[("mm2", &file)], ..Files::default() };
+            let mut import = into_scenario(clusters(&files, &|_| None, &Answers::default()).unwrap(), "test").unwrap();
+            keep_unmodelled_properties(&mut import);
+
+            let scenario = &import.scenario;
+            assert_eq!(whole::is_exactly_once(scenario, &scenario.mirrors[0]), expected);
+            assert_eq!(scenario.not_simulated.is_empty(), expected);
+        }
     }
 }

@@ -20,7 +20,9 @@ const FIRST_WITH_INTERNAL_REST: (u32, u32) = (3, 5);
 const FIRST_WITH_EXACTLY_ONCE: (u32, u32) = (3, 5);
 
 /// The name in `kafka_properties` for the mirrors into a cluster.
-pub(crate) const PROPERTIES_OWNER: &str = "mirrors";
+pub const PROPERTIES_OWNER: &str = "mirrors";
+/// The property with which a mirror's workers write in transactions, if it is `enabled`.
+pub const EXACTLY_ONCE: &str = "exactly.once.source.support";
 
 /// Iterates over the properties that a mirror gets in addition to the modelled ones. They have no cluster's prefix.
 pub fn mirror_properties<'a>(
@@ -35,7 +37,7 @@ pub fn mirror_properties<'a>(
 /// Returns whether a mirror writes in transactions.
 pub fn is_exactly_once(scenario: &Scenario, mirror: &Mirror) -> bool {
     mirror_properties(scenario, mirror)
-        .any(|(name, value)| name == "exactly.once.source.support" && value.eq_ignore_ascii_case("enabled"))
+        .any(|(name, value)| name == EXACTLY_ONCE && value.eq_ignore_ascii_case("enabled"))
 }
 
 /// Lists the problems of one mirror. Each reason ends with what would be valid.

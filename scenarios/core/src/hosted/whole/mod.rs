@@ -16,7 +16,7 @@ use faultline_types::defect::Defect;
 use faultline_types::kafka::hosted::{KafkaCode, WholeKafka};
 
 pub use self::limits::property_problem;
-pub use self::mirrors::{is_exactly_once, mirror_properties};
+pub use self::mirrors::{EXACTLY_ONCE, PROPERTIES_OWNER as MIRRORS, is_exactly_once, mirror_properties};
 use super::{code_of, support};
 use crate::Scenario;
 use crate::cluster::Kafka;
@@ -48,6 +48,9 @@ pub fn host(scenario: &mut Scenario, release: &str, jars: BTreeMap<String, Strin
     }
 
     notes.extend(substitutes(scenario, release));
+    for owner in absent_owners(scenario) {
+        notes.push(format!("`{PROPERTIES_KEY}` has no effect for `{owner}`, since the cluster has no such process"));
+    }
     if mirror_start::extend_warm_up(scenario) {
         let seconds = scenario.phases.warm_up.as_ms() / 1_000;
         notes.push(format!("the warm-up takes {seconds} s, so that MirrorMaker runs before the first fault"));
@@ -57,6 +60,27 @@ pub fn host(scenario: &mut Scenario, release: &str, jars: BTreeMap<String, Strin
         notes.push(format!("random faults leave out what whole Kafka cannot run: {}", left_out.join(", ")));
     }
     support::distinct(notes)
+}
+
+/// Lists the names in `kafka_properties` that match no process. They are no error, because shrinking removes servers.
+fn absent_owners(scenario: &Scenario) -> Vec<String> {
+    let mut absent = Vec::new();
+    for id in scenario.cluster_ids() {
+        let cluster = scenario.cluster_with_id(id);
+        let kafka = &cluster.kafka;
+        let mut names = Vec::from_iter(kafka.brokers.iter().map(|broker| format!("broker{}", broker.id)));
+        for controller in kafka.quorum.iter().flat_map(|quorum| &quorum.controllers) {
+            names.push(format!("controller{}", controller.id));
+        }
+        names.extend(cluster.zookeeper.servers.iter().map(|server| format!("zk{}", server.sid)));
+        if scenario.mirrors.iter().any(|mirror| mirror.to == id) {
+            names.push(mirrors::PROPERTIES_OWNER.to_owned());
+        }
+
+        let owners = whole_kafka(kafka).into_iter().flat_map(|whole| whole.properties.keys());
+        absent.extend(owners.filter(|owner| !names.contains(owner)).cloned());
+    }
+    absent
 }
 
 /// Lists the programs of `release` that run in place of those that the scenario names.

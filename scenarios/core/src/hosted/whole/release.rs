@@ -72,9 +72,9 @@ fn install_in(cluster: &mut Cluster, release: &str) -> Vec<String> {
     let Some(version) = modelled_version(kafka, release) else { return Vec::new() };
     let mut notes = Vec::new();
     if kafka.version != version {
-        let old = if kafka.version == FIXED { "the idealised version" } else { &kafka.version };
+        let instead = if kafka.version == FIXED { String::new() } else { format!(" instead of {}", kafka.version) };
         notes.push(format!(
-            "the cluster runs as Kafka {release} instead of {old}, to match the jars; its settings keep their values"
+            "the cluster runs as Kafka {release}{instead}, to match the jars; its settings keep their values"
         ));
         if version != release {
             notes.push(format!("Kafka {release} is not modelled, so it is checked by the rules of {version}"));

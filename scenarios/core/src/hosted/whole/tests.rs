@@ -31,7 +31,7 @@ fn hosting_changes_the_release_once_and_keeps_the_settings() {
     ] {
         let old = Scenario::library(name).unwrap();
         let mut new = old.clone();
-        assert!(host(&mut new, release, jars()).concat().contains(&format!("runs as Kafka {release} instead of")));
+        assert!(host(&mut new, release, jars()).concat().contains(&format!("runs as Kafka {release}")));
         for kafka in new.cluster_ids().map(|id| new.seen_from(id).cluster.kafka) {
             assert_eq!((&*kafka.version, &*whole_kafka(&kafka).unwrap().release), (version, release));
         }
@@ -60,6 +60,18 @@ fn properties_survive_hosting_and_settings() {
     assert_eq!(whole_kafka(&changed.cluster.kafka), Some(&WholeKafka { release: "4.1.2".to_owned(), properties }));
     assert_eq!(changed.setting_values()[KEY], WORD);
     assert!(asks_for_adapters(&scenario.with_setting(KEY, "both").unwrap()));
+}
+
+#[test]
+fn properties_of_a_server_that_does_not_exist_get_a_note() {
+    let own = BTreeMap::from([("num.io.threads".to_owned(), "2".to_owned())]);
+    let mut scenario = Scenario::library("stretch-cluster").unwrap();
+    let owners = ["broker1", "zk1", "broker99", "controller1", "mirrors"];
+    set_properties(&mut scenario.cluster.kafka, owners.map(|owner| (owner.to_owned(), own.clone())).into());
+
+    let notes = host(&mut scenario, "3.9.1", jars()).concat();
+    let is_noted = owners.map(|owner| notes.contains(&format!("no effect for `{owner}`")));
+    assert_eq!(is_noted, [false, false, true, true, true], "{notes}");
 }
 
 #[test]

@@ -32,6 +32,9 @@ pub(super) const NAMED: &[(&str, &str)] = &[
     ("numIoThreads", "num.io.threads"),
     ("numNetworkThreads", "num.network.threads"),
     ("numRecoveryThreadsPerDataDir", "num.recovery.threads.per.data.dir"),
+    ("socketReceiveBufferBytes", "socket.receive.buffer.bytes"),
+    ("socketRequestMaxBytes", "socket.request.max.bytes"),
+    ("socketSendBufferBytes", "socket.send.buffer.bytes"),
     ("zookeeperConnectionTimeoutMs", "zookeeper.connection.timeout.ms"),
 ];
 /// The properties that Bitnami's chart sets to 1 before it has sections. Kafka's own defaults are higher.
