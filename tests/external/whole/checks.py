@@ -36,6 +36,21 @@ def loss(work: Path) -> None:
     expect(work, 0, "PASS", *run, "--set=acks=all")
 
 
+def causes(work: Path) -> None:
+    """Causes that the clients and the faults show are named, and a property that Kafka rejects is the user's error."""
+    node = "node.id=1\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@kafka:9093\n"
+    (work / "server.properties").write_text(node + "log.message.timestamp.after.max.ms=60000\n")
+    run = ("run", "--cluster=server.properties", *LIGHT, JARS)
+    expect(work, 0, "INVALID_TIMESTAMP", *run, "--fault=clock-jump app-site 2h for 10s")
+    (work / "server.properties").write_text(node + "num.network.threads=-1\n")
+    expect(work, 2, "num.network.threads", *run)
+
+    # The followers had these records, so `acks=1` is not to blame.
+    blackout = "--fault=host-crash brokers unsynced=lose for 10s"
+    output = expect(work, 0, "lost unflushed records", "run", "stretch-cluster", *LIGHT, "--set=acks=1", blackout, JARS)
+    assert "acks=1:" not in output, output
+
+
 def mirror(work: Path) -> None:
     """A cut of the WAN shows as the lag of a real MirrorMaker."""
     run = ("run", "mirror-wan-cut", *LIGHT, "--max-mirror-lag=30s", JARS)
@@ -106,7 +121,7 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    checks = {check.__name__: check for check in (split_brain, loss, mirror, releases, bad_jars, signals)}
+    checks = {check.__name__: check for check in (split_brain, loss, causes, mirror, releases, bad_jars, signals)}
     for name in sys.argv[1:] or checks:
         if name not in checks:
             sys.exit(f"there is no check `{name}`; expected {', '.join(checks)}")

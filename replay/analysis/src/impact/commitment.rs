@@ -42,6 +42,12 @@ impl Commitment {
         }
     }
 
+    /// Records that a consumer has read up to `end`. It gets only committed records.
+    pub(super) fn on_read(&mut self, partition: TopicPartition, end: u64) {
+        let known = self.partitions.get_or_default(partition);
+        known.high_watermark = known.high_watermark.max(end);
+    }
+
     pub(super) fn on_leader(&mut self, partition: TopicPartition, epoch: i32, log_end: u64) {
         let known = self.partitions.get_or_default(partition);
         known.epoch = epoch;
@@ -66,7 +72,7 @@ impl Commitment {
         record.offset.or_else(|| self.offsets.as_ref()?.get(&record.value).copied())
     }
 
-    /// Returns the end of the committed records in the current leader's log; zero if logs are not observed.
+    /// Returns the end of the committed records in the current leader's log, as far as it has been observed.
     pub(super) fn high_watermark(&self, partition: TopicPartition) -> u64 {
         self.partitions.get(partition).map_or(0, |known| known.high_watermark)
     }

@@ -136,6 +136,9 @@ impl LossCauses {
                 self.has_seen_acknowledgements = true;
                 self.commitment.on_acknowledged(*partition, *acks, seen.at, state);
             }
+            Observation::Poll { partition, base_offset, values, .. } if state.is_whole => {
+                self.commitment.on_read(*partition, base_offset + values.len() as u64);
+            }
             _ if state.operations.metadata.is_obsolete(seen) => {}
             Observation::LeaderBegin { partition, leader_epoch, leo } => {
                 let committed = self.commitment.high_watermark(*partition);
@@ -210,7 +213,9 @@ impl LossCauses {
                 let mut later = suspect.iter().filter(|election| election.at >= record.at);
                 // An in-sync replica with all its data has every committed record, so prefer any other new leader.
                 let explains = |it: &&Election| !it.was_in_isr || it.crash.is_some_and(|(at, _)| at >= record.at);
-                let likeliest = later.clone().find(explains).filter(|_| state.is_whole && record.acks == Acks::All);
+                let was_committed = later.clone().next().is_some_and(|next| is_below(next.committed));
+                let is_replicated = record.acks == Acks::All || was_committed;
+                let likeliest = later.clone().find(explains).filter(|_| state.is_whole && is_replicated);
                 // A deposed leader may have acknowledged the record after the last election.
                 likeliest.or_else(|| later.next()).or(suspect.last())
             });

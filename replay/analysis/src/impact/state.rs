@@ -362,7 +362,9 @@ impl State {
                 error:
                     error @ (ErrorCode::InvalidTimestamp | ErrorCode::MessageTooLarge | ErrorCode::RecordListTooLarge),
                 ..
-            } => {
+            }
+            // A real producer cannot rule out that an earlier attempt was appended.
+            | Observation::SendUnknown { partition, error: error @ ErrorCode::InvalidTimestamp, .. } => {
                 self.partitions.entry(*partition).or_default().rejections.insert(process, *error);
             }
             Observation::SendOk { partition, .. } => {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultline_scenario::deployment::Deployment;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::ProcessId;
 
 use super::topics::TopicNames;
@@ -12,12 +12,14 @@ use super::topics::TopicNames;
 pub struct Names {
     processes: Arc<[String]>,
     topics: TopicNames,
+    /// Whether no cluster has a KRaft controller, so that the terms of ZooKeeper mode apply.
+    pub(super) is_zookeeper_mode: bool,
 }
 
 impl Names {
     /// Names in the order of the process ids.
     pub fn new(names: impl IntoIterator<Item = String>) -> Self {
-        Self { processes: names.into_iter().collect(), topics: TopicNames::default() }
+        Self { processes: names.into_iter().collect(), ..Self::default() }
     }
 
     /// Adds the names of topics.
@@ -43,6 +45,8 @@ impl Names {
 
     /// The names of a deployment's processes.
     pub fn of(deployment: &Deployment) -> Self {
-        Self::new(deployment.processes.iter().map(|process| process.name.clone()))
+        let processes = &deployment.processes;
+        let is_zookeeper_mode = !processes.iter().any(|process| matches!(process.kind, ProcessKind::Controller { .. }));
+        Self { is_zookeeper_mode, ..Self::new(processes.iter().map(|process| process.name.clone())) }
     }
 }

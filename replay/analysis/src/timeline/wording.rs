@@ -26,7 +26,14 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
         Event::Processes { change, processes } => process_change(*change, &names.list(processes), processes.len()),
         Event::Fencing { fenced, brokers } => {
             let brokers = list(brokers.iter().map(|id| format!("broker {id}")));
-            ("controller", format!("{}: {brokers}", if *fenced { "fenced" } else { "unfenced" }))
+            // In ZooKeeper mode the event is inferred from Metadata responses, which do not say why a broker is missing.
+            let change = match (names.is_zookeeper_mode, fenced) {
+                (true, true) => "no longer listed as live",
+                (true, false) => "listed as live",
+                (false, true) => "fenced",
+                (false, false) => "unfenced",
+            };
+            ("controller", format!("{change}: {brokers}"))
         }
         Event::SessionsExpiring { leader, sessions, owners } => {
             let sessions = match owners.len() == *sessions {

@@ -23,6 +23,17 @@ use crate::Jars;
 /// The path and text of each Java source.
 const SOURCES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/deployer.rs"));
 
+/// The reason for which a run ends if Kafka does not accept the scenario's settings. The user can correct those.
+#[derive(Debug, thiserror::Error)]
+#[error("Kafka {release} rejects {subject}: {message}")]
+pub struct Rejected {
+    release: String,
+    /// Such as "the configuration".
+    subject: String,
+    /// Kafka's own message.
+    message: String,
+}
+
 /// Lets the runs of this process use whole Kafka from `jars`. See [`Pool::new`] for the other arguments.
 ///
 /// # Errors

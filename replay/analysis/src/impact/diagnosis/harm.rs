@@ -51,7 +51,7 @@ pub(in crate::impact) struct Hindrance {
 }
 
 impl Hindrance {
-    fn blocking(harm: Harm, fault: Option<FaultId>) -> Self {
+    pub(super) fn blocking(harm: Harm, fault: Option<FaultId>) -> Self {
         Self { harm, fault, cost: Span::MAX }
     }
 

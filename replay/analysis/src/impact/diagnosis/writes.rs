@@ -9,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 use faultline_types::waits::{Replica, Request};
 
 use super::chain::{Hop, Subject};
-use super::harm::Hindrance;
+use super::harm::{Harm, Hindrance};
 use super::{Chain, Diagnosis, Premise, Reason, Wait};
 use crate::impact::STALL;
 use crate::impact::sizes::{SizeLog, loads};
@@ -111,9 +111,30 @@ impl Diagnosis<'_> {
         };
         match found {
             // Without facts, it is not known to which broker the client sends.
-            None if request.is_none() => self.bypassed_leader(wait).unwrap_or_else(Chain::unknown),
+            None if request.is_none() => {
+                self.bypassed_leader(wait).or_else(|| self.failing_disk(wait, needs_all)).unwrap_or_else(Chain::unknown)
+            }
             found => found.unwrap_or_else(Chain::unknown).behind(Hop::Leader(leader)),
         }
+    }
+
+    /// Explains a wait on whole Kafka by a replica whose broker keeps running with a failed log directory.
+    fn failing_disk(&self, Wait { partition, leader, .. }: Wait, needs_all: bool) -> Option<Chain> {
+        if !self.state.is_whole {
+            return None;
+        }
+        let fault_of = |replica: ProcessId| self.state.acting_fault(&[FaultClass::DiskErrors], replica);
+        if let Some(fault) = fault_of(leader) {
+            return Some(Hindrance::blocking(Harm::FailedDir(leader), Some(fault)).chain().behind(Hop::Leader(leader)));
+        }
+
+        let (follower, fault) = partition.replicas.iter().find_map(|it| Some((*it, fault_of(*it)?)))?;
+        let chain = if partition.isr.contains(&follower) {
+            Hindrance::blocking(Harm::FailedDir(follower), Some(fault)).chain()
+        } else {
+            Reason::OfflineFollower { follower }.by([fault])
+        };
+        needs_all.then(|| chain.behind(Hop::Follower(follower)).behind(Hop::Leader(leader)))
     }
 
     /// Explains a wait for a leader that the client cannot reach, or that no longer leads.

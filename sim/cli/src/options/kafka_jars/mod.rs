@@ -7,6 +7,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 use clap::{Arg, ArgAction, value_parser};
+use faultline_hosted::whole::Rejected;
 use faultline_hosted::{Fetching, Hosting, Jars, RELEASE};
 use faultline_jvm::Tuning;
 use faultline_jvm::jdk::Jdk;
@@ -190,12 +191,14 @@ fn note(text: &str) {
     output::print_stderr(format_args!("note: {text}"));
 }
 
-/// Replaces an import's assumptions about the release and the load, if there are jars.
+/// Revises an import's assumptions about the release and the load, if there are jars.
 pub(crate) fn revise_assumptions(scenario: &mut Scenario, remarks: &mut Vec<String>, invocation: &Invocation) {
-    let Some((major, minor)) = invocation.jars.given().map(Jars::release) else { return };
-    for remark in remarks.iter_mut().filter(|remark| remark.starts_with("assumed:") && remark.contains(" known bugs")) {
-        *remark = format!("assumed: Kafka {major}.{minor}, as in the jars");
+    if invocation.jars.given().is_none() {
+        return;
     }
+    // The jars decide the release, which a note reports.
+    remarks.retain(|remark| !(remark.starts_with("assumed:") && remark.contains(" known bugs")));
+
     let rate = &mut scenario.workload.records_per_second;
     if *rate > ASSUMED_RATE && !invocation.typed.has("rate") {
         *rate = ASSUMED_RATE;
@@ -236,11 +239,16 @@ fn bad_set_up(error: &anyhow::Error) -> Failure {
     Failure::Input(format!("{error:#}"))
 }
 
-/// Ends the program after a JVM or the harness has failed.
+/// Ends the program after a JVM or the harness has failed, or Kafka has rejected a setting.
 fn abort(error: &anyhow::Error) -> ! {
-    output::print_stderr(format_args!("error: {error:#}\n{NO_VERDICT}"));
+    let (advice, exit) = if error.is::<Rejected>() {
+        ("Correct the property, or use the jars of a release that accepts it.", Exit::BadInput)
+    } else {
+        (NO_VERDICT, Exit::Internal)
+    };
+    output::print_stderr(format_args!("error: {error:#}\n{advice}"));
     if let Some(directory) = kafka_log::rescue() {
         output::print_stderr(format_args!("Kafka's logs up to the error are in {directory}"));
     }
-    std::process::exit(Exit::Internal as i32)
+    std::process::exit(exit as i32)
 }

@@ -28,6 +28,7 @@ use serde_json::{Value, json};
 use self::configs::ConfigChange;
 use self::quorum::Change;
 use self::reports::Report;
+use super::Rejected;
 use super::deployer::{Context, Part};
 use super::layout::Layout;
 
@@ -198,7 +199,8 @@ impl Admin {
             Report::Rejected { topic, why } => {
                 let workload = &context.layout.scenario_of(process.cluster).workload;
                 let name = Topic::parse(&topic).map_or(topic, |topic| workload.topic_name(topic));
-                bail!("Kafka {} does not create the topic {name}: {why}", context.layout.release);
+                let release = context.layout.release.clone();
+                bail!(Rejected { release, subject: format!("the topic {name}"), message: why });
             }
             Report::Response { id, response } if id == self.last_request => {
                 self.on_response(response.into(), process, context);

@@ -24,6 +24,7 @@ use serde::Deserialize;
 use self::claims::{Claims, Outcome};
 use self::files::Node;
 use self::final_logs::{FinalLogs, Replica};
+use super::Rejected;
 use super::deployer::{Context, Part};
 use super::layout::Layout;
 
@@ -109,7 +110,8 @@ impl Servers {
             // After an operator's change, a server that does not start is a result.
             Report::Rejected { .. } if server.was_launched || server.kafka.is_some() => {}
             Report::Rejected { message } => {
-                bail!("Kafka {} rejects the configuration: {message}", context.layout.release)
+                let (release, subject) = (context.layout.release.clone(), "the configuration".to_owned());
+                bail!(Rejected { release, subject, message })
             }
             Report::ProbeFailed { message } => bail!("a probe of the server failed: {message}"),
             Report::Gauges(gauges) => {

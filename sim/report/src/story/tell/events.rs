@@ -142,6 +142,9 @@ impl Teller<'_> {
                     let sessions = if owners.len() == 1 { "session" } else { "sessions" };
                     format!("{} expired the ZooKeeper {sessions} of {}", self.name(*leader), self.names(owners.clone()))
                 }
+                Event::Fencing { fenced: true, brokers } if is_only_cluster && self.is_zookeeper_mode() => {
+                    format!("the controller no longer listed {} as live", self.brokers(brokers))
+                }
                 Event::Fencing { fenced: true, brokers } if is_only_cluster => {
                     format!("the controller fenced {}", self.brokers(brokers))
                 }
@@ -165,6 +168,10 @@ impl Teller<'_> {
         latest(beats)
     }
 
+    fn is_zookeeper_mode(&self) -> bool {
+        self.history.scenario.cluster.kafka.quorum.is_none()
+    }
+
     /// Returns the phrase that says how a broker lost its leaderships in a period; empty if the timeline does not show it.
     pub(super) fn removal(&self, broker: ProcessId, period: &RangeInclusive<Instant>) -> String {
         let deployment = self.history.deployment.seen_from(self.subject.cluster);
@@ -178,6 +185,9 @@ impl Teller<'_> {
                 Event::Fencing { fenced: true, brokers }
                     if is_only_cluster && brokers.iter().any(|id| deployment.broker(*id) == Some(broker)) =>
                 {
+                    if self.is_zookeeper_mode() {
+                        return format!(", after {name} had lost its registration in ZooKeeper");
+                    }
                     return format!(", after the controller had fenced {name}");
                 }
                 _ => {}

@@ -357,7 +357,8 @@ impl<'a> Summary<'a> {
     pub fn closing(&self, result: &RunResult) -> String {
         let mut out = String::new();
         rows(&mut out, "Left out", sizes::left_out(self.plan));
-        if result.status() == Status::Pass {
+        // On whole Kafka, the row also counts the invariants that were not checked.
+        if result.status() == Status::Pass || crate::hosted::is_whole(&self.plan.scenario) {
             rows(&mut out, "Checks", details::checks(&self.finished.judgement));
         }
 

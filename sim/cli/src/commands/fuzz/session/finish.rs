@@ -94,8 +94,11 @@ impl Session {
             summary.reached.clear();
         }
         if self.logs.is_some() {
-            // Whole Kafka does not show it, and a share of 0 % would claim that it never happened.
-            summary.reached.remove("truncation");
+            // Whole Kafka's Metadata responses show no truncation. They cannot tell an expired session from a controlled
+            // shutdown either, or an unclean election from that of an eligible leader replica.
+            for unobserved in ["truncation", "session expired", "unclean election"] {
+                summary.reached.remove(unobserved);
+            }
         }
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
 
