@@ -24,7 +24,7 @@ def split_brain(work: Path) -> None:
     assert output.startswith("reproduced"), output
 
     trace = ("--kafka-logs=logs", "--kafka-log-level=TRACE")
-    expect(work, 1, "Two controllers were active", "replay", "split/failures/56.min.hosted.flt", JARS, *trace)
+    expect(work, 1, "Two controllers were active", "replay", "56.min.hosted.flt", JARS, *trace)
     assert " TRACE [" in (work / "logs" / "broker1.log").read_text()
     assert "org.apache.zookeeper.server.quorum" in (work / "logs" / "zk1.log").read_text()
 
@@ -33,7 +33,7 @@ def loss(work: Path) -> None:
     """Records that only an isolated leader has acknowledged are lost, and none with `acks=all`."""
     run = ("run", "acks-1-loss", *LIGHT, "--max-lost=0", JARS)
     expect(work, 1, "--max-lost 0", *run)
-    expect(work, 0, "PASS", *run, "--set=acks=all")
+    expect(work, 0, "Nothing was lost", *run, "--set=acks=all")
 
 
 def causes(work: Path) -> None:
