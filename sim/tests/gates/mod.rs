@@ -10,7 +10,9 @@ use scenarios::Scenario;
 use serde_json::{Value, json};
 
 use crate::common::savings::SHORT_RECOVERY;
-use crate::common::{assert_contains, assert_exit, assert_refused, line_with, parse_lines, sim_line, test_dir, write};
+use crate::common::{
+    assert_contains, assert_exit, assert_refused, line_with, parse_lines, sim, sim_line, test_dir, write,
+};
 
 const CLUSTER: &str = "
 topology:
@@ -95,6 +97,18 @@ fn duplicates_fail_their_gate() {
     let duplicates = &case.summary(&format!("{flags} 0"), 1)["duplicates"];
     case.summary(&format!("{flags} {duplicates}"), 0);
     case.summary("--set enable.idempotence=true --max-duplicates 0", 0);
+}
+
+#[test]
+fn a_mirrors_duplicates_fail_the_gate_too() {
+    let directory = test_dir();
+    let run = |fault: &str, exit| {
+        let words = ["run", "mirror-wan-cut", "--topics=1", "--rate=5", "--max-duplicates=0", "--fault", fault];
+        assert_exit(&sim(directory.path(), &words), exit)
+    };
+    let printed = run("kill mirror-active-standby-1 for 10s", 1);
+    assert_contains(&printed, &["(limit: --max-duplicates 0)", "offset.flush.interval.ms"]);
+    run("delay london frankfurt 5ms", 0);
 }
 
 #[test]

@@ -379,6 +379,7 @@ impl Recorder {
         };
         let logs: Vec<_> = parts.iter().map(|part| (&part.state, part.metrics.losses())).collect();
         let survival = super::downstream_loss::add(&logs, &self.mirrors, &mut impact, &mut causes);
+        super::mirrors::add_duplicates(&logs, &self.mirrors, now, &mut impact, &mut causes);
         causes.append(&mut account.causes);
         let has_read = |consumer, partition, value| {
             self.records.as_ref().is_some_and(|records| records.has_read(&account, consumer, partition, value))

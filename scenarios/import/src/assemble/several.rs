@@ -616,6 +616,11 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
     for flows in &flows {
         let known = findings.assumptions.len();
         for mirror in flows.mirrors(&mut scenario, &mut findings) {
+            let ignored = findings.not_modelled.iter().map(|found| (&found.file, &found.option));
+            let unsimulated = findings.not_simulated.iter().map(|found| (&found.file, &found.what.setting));
+            for (_, key) in ignored.chain(unsimulated).filter(|(file, _)| *file == flows.file()) {
+                unmodelled[usize::from(mirror.to.0)].add_of_mirror(key.clone());
+            }
             let unread = findings.assumptions[known..].iter().filter(|note| matches!(note.kind, NoteKind::Unread(_)));
             all_notes[usize::from(mirror.from.0)].extend(unread.cloned());
             if let Some(key) = flows.exactly_once_key(mirror.to) {

@@ -4,6 +4,7 @@
 
 use faultline_scenario::yaml::node::Node;
 use faultline_types::kafka::kraft::rules::KraftRelease;
+use faultline_types::options::OptionError;
 
 use super::copies::Replicator;
 use crate::input::describe::Document;
@@ -234,7 +235,11 @@ impl Resource<'_> {
                 self.findings.warn(place, format!("no effect: Strimzi forbids `{key}` in `config`; set `tasksMax`"));
             } else if key.ends_with(".cluster.bootstrap.servers") {
                 // `redirect` applies it.
-            } else if reader == connector && connector != HEARTBEATS {
+            } else if reader == HEARTBEATS && connector == HEARTBEATS {
+                // This connector writes to the target, and the models have only the heartbeats that are mirrored.
+                let key = format!("{flow}.{key}");
+                self.findings.applied(place, Err(OptionError::NotModelled(key.clone())), &key, &value, []);
+            } else if reader == connector {
                 self.set(flow, &key, &value, line);
             } else if reader == CHECKPOINTS && setting(mirror, CHECKPOINTS, &key).is_none() {
                 let text =

@@ -26,6 +26,7 @@ enum Reason {
     Membership,
     Placeholder,
     Unsupported,
+    OfMirror,
     UnknownText,
 }
 
@@ -40,6 +41,7 @@ impl Reason {
             Self::Membership => "the scenario decides the servers and their roles",
             Self::Placeholder => "placeholders",
             Self::Unsupported => "values that runs do not support",
+            Self::OfMirror => "MirrorMaker gets only the modelled properties",
             Self::UnknownText => "unknown text, which may be a secret",
         }
     }
@@ -117,6 +119,11 @@ impl Unmodelled {
         self.mirror_keys.insert(key);
     }
 
+    /// Adds a property of a mirror that the models ignore.
+    pub(crate) fn add_of_mirror(&mut self, key: String) {
+        self.left_out.entry(Reason::OfMirror).or_default().insert(key);
+    }
+
     /// Iterates over the keys of the kept properties, as the user's files have them.
     fn kept_keys(&self) -> impl Iterator<Item = &String> {
         let of_servers = self.kept.iter().filter(|(owner, _)| *owner != whole::MIRRORS);
@@ -153,15 +160,17 @@ pub fn keep_unmodelled_properties(import: &mut Import) {
     for entry in scenario.not_simulated.extract_if(.., |entry| kept.contains(&entry.setting)) {
         remarks.retain(|remark| !remark.calls_ignored(&entry));
     }
+    let mut left_out: BTreeMap<Reason, BTreeSet<&String>> = BTreeMap::new();
+    for (reason, names) in unmodelled.iter().flat_map(|own| &own.left_out) {
+        for name in names.iter().filter(|name| *reason != Reason::OfMirror || !kept.contains(name)) {
+            left_out.entry(*reason).or_default().insert(name);
+        }
+    }
+
     if !kept.is_empty() {
         remarks.iter_mut().for_each(|remark| remark.unlist_ignored(|name| kept.iter().any(|it| *it == name)));
         remarks.retain(|remark| !remark.is_empty());
         remarks.push(Remark::notice(format!("Kafka gets these properties, which the models ignore: {}", list(kept))));
-    }
-
-    let mut left_out: BTreeMap<Reason, BTreeSet<&String>> = BTreeMap::new();
-    for (reason, names) in unmodelled.iter().flat_map(|own| &own.left_out) {
-        left_out.entry(*reason).or_default().extend(names);
     }
     if !left_out.is_empty() {
         let groups =
@@ -291,11 +300,11 @@ mod tests {
     }
 
     #[test]
-    fn a_mirror_is_exactly_once_only_if_its_target_has_the_property() {
+    fn a_mirror_gets_its_targets_exactly_once_and_other_properties_are_listed() {
         for (alias, expected) in [("b", true), ("a", false)] {
             let file = format!(
                 "clusters=a,b\na.bootstrap.servers=a:9092\nb.bootstrap.servers=b:9092\na->b.enabled=true\n\
-                 {alias}.exactly.once.source.support=enabled\n"
+                 {alias}.exactly.once.source.support=enabled\nsync.topic.acls.enabled=false\n"
             );
             let files = Files { mirror_makers: &[("mm2", &file)], ..Files::default() };
             let mut import = into_scenario(clusters(&files, &|_| None, &Answers::default()).unwrap(), "test").unwrap();
@@ -304,6 +313,10 @@ mod tests {
             let scenario = &import.scenario;
             assert_eq!(whole::is_exactly_once(scenario, &scenario.mirrors[0]), expected);
             assert_eq!(scenario.not_simulated.is_empty(), expected);
+            let remarks = Remark::lines(&import.remarks);
+            let left_out = remarks.iter().find(|line| line.contains("leaves out")).unwrap();
+            assert!(left_out.contains("`sync.topic.acls.enabled` (MirrorMaker gets only"), "{left_out}");
+            assert_eq!(left_out.contains("exactly.once"), !expected, "{left_out}");
         }
     }
 }

@@ -111,7 +111,7 @@ fn newer_gates() -> [Arg; 7] {
         option(MAX_DUPLICATES)
             .value_name("N")
             .value_parser(value_parser!(u64))
-            .help("Maximum number of extra copies of records in the logs"),
+            .help("Maximum number of extra copies of records in the logs, including those that a mirror writes"),
         option(ALLOW_KNOWN_BUGS)
             .value_name("NAME")
             .value_parser(known_bug)

@@ -1,6 +1,7 @@
 //! Delivery to mirrors. A flow reads its source like a consumer, and has a record once the target acknowledges it.
 
 mod checkpoints;
+mod duplicates;
 
 use std::collections::VecDeque;
 
@@ -19,6 +20,7 @@ use faultline_types::time::{Instant, Span};
 use faultline_types::waits::Facts;
 
 use self::checkpoints::Checkpoints;
+pub(super) use self::duplicates::add_duplicates;
 use super::consumption::MirrorProgress;
 use super::diagnosis::{Chain, Diagnosis, MirrorDiagnosis, Side};
 use super::reads::Reads;
@@ -58,6 +60,8 @@ pub(super) struct Flow {
     pauses: Vec<(Instant, Instant)>,
     /// Number of records that retention deleted before they were copied.
     overtaken: u64,
+    /// Number of copies of source offsets that the flow had passed already.
+    repeated: u64,
     checkpoints: Checkpoints,
     samples: ChunkedMap<Side, Episodes>,
     /// The largest lag of the current stall, and the samples since. They count only if the lag grows beyond it again.
@@ -124,6 +128,7 @@ impl Flow {
             last_copy: Instant::ZERO,
             pauses: Vec::new(),
             overtaken: 0,
+            repeated: 0,
             samples: ChunkedMap::new(),
             peak: Span::ZERO,
             draining: Vec::new(),
@@ -223,7 +228,12 @@ impl Flow {
         let mirrored = self.partitions.get_mut(&partition)?;
         let in_flight = self.in_flight.get_mut(&(worker, partition))?;
         let index = in_flight.iter().position(|(_, it)| *it == value)?;
-        let (offset, _) = in_flight.remove(index).filter(|(offset, _)| *offset >= mirrored.copied)?;
+        let (offset, _) = in_flight.remove(index)?;
+        if offset < mirrored.copied {
+            self.repeated += 1;
+            return None;
+        }
+
         let from = std::mem::replace(&mut mirrored.copied, offset + 1);
         reads.keep_for_mirror(self.index, partition, offset + 1);
         let log = reads.log(partition)?;

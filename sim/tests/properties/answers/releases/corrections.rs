@@ -50,6 +50,15 @@ const CORRECTIONS: &[Correction] = &[
     },
     Correction {
         version: Version([0, 1, 6]),
+        entry: "left out the extra copies in",
+        explains: |change| {
+            let has_limit = change.question.gates.iter().any(|gate| matches!(gate, Gate::Duplicates));
+            let has_mirrored_twice = change.new.of_type("mirror").any(|line| line["duplicates"].as_u64() > Some(0));
+            has_limit && has_mirrored_twice && change.new.status.verdict == "fail"
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
         entry: "is `DEGRADED` because it tested nothing",
         explains: |change| change.old.status.verdict == "pass" && has_effect(&change.new, "untested-faults"),
     },
