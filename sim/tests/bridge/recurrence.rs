@@ -150,5 +150,5 @@ fn a_failure_that_real_hosts_cannot_show_does_not_pass() {
 #[test]
 fn only_the_broker_that_restarted_registers_again() {
     let report = assert_answer(&text(RESTART), 1, "reproduced: ");
-    assert!(line(&report, "controller unfenced").contains("unfenced: broker 0 ("), "{report}");
+    assert!(line(&report, "controller listed as live").contains("live: broker 0 ("), "{report}");
 }

@@ -312,7 +312,7 @@ mod tests {
 
             let scenario = &import.scenario;
             assert_eq!(whole::is_exactly_once(scenario, &scenario.mirrors[0]), expected);
-            assert_eq!(scenario.not_simulated.is_empty(), expected);
+            assert_eq!(scenario.not_simulated, []);
             let remarks = Remark::lines(&import.remarks);
             let left_out = remarks.iter().find(|line| line.contains("leaves out")).unwrap();
             assert!(left_out.contains("`sync.topic.acls.enabled` (MirrorMaker gets only"), "{left_out}");
