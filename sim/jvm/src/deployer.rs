@@ -55,6 +55,10 @@ pub enum Event {
         /// The exit status, if it exited.
         status: Option<i32>,
     },
+    /// Its directory has lost all its files.
+    Erased,
+    /// One of its threads has failed.
+    Incident(Incident),
     /// It was paused.
     Paused,
     /// It was resumed.
@@ -65,6 +69,36 @@ pub enum Event {
     Signal(Timer),
     /// An operator has given it an order.
     Order(Order),
+}
+
+/// A failure in one thread of a program. Its texts may differ between builds of the JDK.
+#[derive(Clone, Debug)]
+pub struct Incident {
+    /// The kind of failure.
+    pub kind: IncidentKind,
+    /// Whether a fault of its disk has failed any call of the process.
+    pub had_disk_error: bool,
+    /// Whether the process was running its shutdown hooks.
+    pub is_shutting_down: bool,
+    /// The name of the thread.
+    pub thread: String,
+    /// The logged message, the exit status, or the names of the deadlocked threads.
+    pub message: String,
+    /// The stack trace of the exception, if there is one, or the stacks of the exiting or deadlocked threads.
+    pub trace: String,
+}
+
+/// The kinds of [`Incident`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum IncidentKind {
+    /// The thread has logged an error. Repetitions within a second are not reported.
+    LoggedError,
+    /// An exception has ended the thread.
+    DeadThread,
+    /// The thread has called `exit` or `halt` with a status other than 0.
+    Exit,
+    /// The thread has closed a cycle of threads that wait for each other's locks.
+    Deadlock,
 }
 
 /// A deployer's reaction to an event.

@@ -11,7 +11,7 @@ use faultline_types::id::Port;
 use faultline_types::process::{CloseReason, DiskError, Loss};
 use faultline_types::time::Instant;
 
-use crate::deployer::{Program, UnitId};
+use crate::deployer::{Incident, IncidentKind, Program, UnitId};
 use crate::logs::Logging;
 
 /// A connection's number within its unit. The JVM gives even ones to outgoing connections, and we odd ones to the others.
@@ -49,6 +49,7 @@ pub(crate) enum Effect {
     Line(String),
     Exit(i32),
     LostData,
+    Incident(Box<Incident>),
 }
 
 /// A list of commands in their wire format.
@@ -271,11 +272,35 @@ impl<'a> Reader<'a> {
             6 => Effect::Close { socket: self.int()?, has_unread: self.array()? == [1] },
             7 => Effect::DiskUse { written: self.long()?, freed: self.long()? },
             8 => Effect::Fsync(self.int()?),
-            9 => Effect::Line(String::from_utf8(self.bytes()?.to_vec())?),
+            9 => Effect::Line(self.text()?),
             10 => Effect::Exit(self.int()?.cast_signed()),
             11 => Effect::LostData,
+            12 => Effect::Incident(Box::new(self.incident()?)),
             _ => bail!("the JVM's reply has the unknown effect {code}"),
         })
+    }
+
+    fn incident(&mut self) -> Result<Incident> {
+        let [kind, had_disk_error, is_shutting_down] = self.array()?;
+        let kind = match kind {
+            0 => IncidentKind::LoggedError,
+            1 => IncidentKind::DeadThread,
+            2 => IncidentKind::Exit,
+            3 => IncidentKind::Deadlock,
+            _ => bail!("the JVM's reply has the unknown incident {kind}"),
+        };
+        Ok(Incident {
+            kind,
+            had_disk_error: had_disk_error == 1,
+            is_shutting_down: is_shutting_down == 1,
+            thread: self.text()?,
+            message: self.text()?,
+            trace: self.text()?,
+        })
+    }
+
+    fn text(&mut self) -> Result<String> {
+        Ok(String::from_utf8(self.bytes()?.to_vec())?)
     }
 
     fn array<const N: usize>(&mut self) -> Result<[u8; N]> {

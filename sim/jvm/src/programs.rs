@@ -200,7 +200,9 @@ impl State {
                     _ => "an exit status above 1",
                 });
             }
-            Effect::Line(_) | Effect::LostData => unreachable!("the engine does not execute {effect:?}"),
+            Effect::Line(_) | Effect::Incident(_) | Effect::LostData => {
+                unreachable!("the engine does not execute {effect:?}")
+            }
         }
     }
 
@@ -303,6 +305,9 @@ impl Programs for InJvm {
         if was_running {
             state.events.push_back((unit, Event::Ended { status }));
         }
+        if loss == Loss::Disk {
+            state.events.push_back((unit, Event::Erased));
+        }
         state.commands.push(unit, &Command::Crash { loss, seed: random.word() });
         if loss == Loss::Memory {
             return false;
@@ -354,13 +359,15 @@ impl Programs for InJvm {
         let state = &mut running.state;
         let mut units = Vec::new();
         for (unit, effect) in effects {
-            if let Effect::Line(line) = effect {
-                state.events.push_back((unit, Event::Line(line)));
-                continue;
-            }
-            state.place(unit).effects.push(effect);
-            if !units.contains(&unit) {
-                units.push(unit);
+            match effect {
+                Effect::Line(line) => state.events.push_back((unit, Event::Line(line))),
+                Effect::Incident(incident) => state.events.push_back((unit, Event::Incident(*incident))),
+                effect => {
+                    state.place(unit).effects.push(effect);
+                    if !units.contains(&unit) {
+                        units.push(unit);
+                    }
+                }
             }
         }
         let mut all = Vec::new();

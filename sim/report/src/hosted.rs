@@ -5,17 +5,23 @@ use std::sync::OnceLock;
 
 use faultline_analysis::checks::checker::CheckResults;
 use faultline_analysis::checks::exception::Exception;
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::event::Event;
 use faultline_scenario::Scenario;
 use faultline_scenario::extras::kafka_code;
 use faultline_scenario::hosted::whole;
 pub use faultline_scenario::hosted::whole::is_whole;
 use faultline_scenario::not_simulated::first_few;
+use faultline_types::guest::Report;
+use faultline_types::observation::Observation;
 use serde::Serialize;
 
 /// The option that names the jars.
 pub const FLAG: &str = "--kafka-jars";
 /// The commands that take it.
 pub const COMMANDS: [&str; 6] = ["run", "fuzz", "replay", "shrink", "explain", "report"];
+/// Most logged errors in the first block of a report.
+const MAX_LOGGED_ERRORS: usize = 3;
 
 /// Parts of the messages of the exceptions that Kafka 4.4.0 is known to throw, each with its condition.
 const KNOWN_EXCEPTIONS: [(&str, &str); 3] = [
@@ -236,4 +242,27 @@ pub fn files(names: &[String]) -> String {
 pub(crate) fn stack_trace(results: &CheckResults) -> Vec<String> {
     let lines = Exception::of(results).into_iter().flat_map(|exception| exception.trace.lines());
     lines.map(|line| line.replace('\t', "  ")).collect()
+}
+
+/// Returns a sentence for each kind of exception that whole Kafka has logged, and that no fault explains.
+pub(crate) fn logged_errors(scenario: &Scenario, timeline: &[Line]) -> Vec<String> {
+    if !is_whole(scenario) {
+        return Vec::new();
+    }
+
+    let deployment = scenario.deployment();
+    let mut errors = Vec::new();
+    for line in timeline {
+        // Whole Kafka has no guests, so it has no other events of this kind.
+        if let Event::Observed { process, observation: Observation::Guest { report } } = &line.event
+            && let Report::Event { text } = &**report
+        {
+            errors.push(format!("{} {text}.", deployment.name(*process)));
+        }
+    }
+    if errors.len() > MAX_LOGGED_ERRORS {
+        let count = errors.drain(MAX_LOGGED_ERRORS..).count();
+        errors.push(format!("The timeline of --verbose has {count} more."));
+    }
+    errors
 }

@@ -12,7 +12,7 @@ use super::checker::CheckResults;
 use super::expectations::Met;
 
 /// The property that an exception violates.
-pub const DESCRIPTION: &str = "Kafka's code throws no exception that would stop a server";
+pub const DESCRIPTION: &str = "Kafka's code neither stops a server or one of its threads, nor deadlocks";
 
 /// The first exception of a run.
 #[derive(Clone, Copy, Debug)]
@@ -52,9 +52,11 @@ pub fn trace(report: &Report) -> Option<&str> {
     }
 }
 
-/// Describes an exception in one line.
+/// Describes an exception in one line. The adapters' traces begin with a class, and those of whole Kafka with a verb.
 pub fn describe(server: &str, trace: &str) -> String {
-    format!("{server} threw {}", trace.lines().next().unwrap_or("an exception"))
+    let line = trace.lines().next().unwrap_or("threw an exception");
+    let has_verb = line.split_once(' ').is_some_and(|(word, _)| word.bytes().all(|it| it.is_ascii_lowercase()));
+    if has_verb { format!("{server} {line}") } else { format!("{server} threw {line}") }
 }
 
 /// Returns the stored form of an exception.

@@ -15,6 +15,7 @@ use faultline_types::time::Instant;
 use super::admin::Admins;
 use super::clients::Clients;
 use super::history::History;
+use super::incidents::Incidents;
 use super::layout::Layout;
 use super::mirrors::{self, Mirrors};
 use super::servers::Servers;
@@ -62,6 +63,7 @@ pub(super) struct KafkaDeployer {
     layout: Arc<Layout>,
     phase: Phase,
     history: History,
+    incidents: Incidents,
     parts: Parts,
 }
 
@@ -80,6 +82,11 @@ impl Parts {
 
     fn all_mut(&mut self) -> [&mut dyn Part; 4] {
         [&mut self.servers, &mut self.admins, &mut self.clients, &mut self.mirrors]
+    }
+
+    /// Returns whether a process is a broker, a controller or a ZooKeeper server.
+    fn is_server(process: &Process) -> bool {
+        Self::index(process) == 0
     }
 
     /// Returns the position in [`Self::all`] of the part that runs a process.
@@ -106,7 +113,8 @@ impl KafkaDeployer {
             clients: Clients::new(&layout),
             mirrors: Mirrors::new(&layout),
         };
-        Self { phase: Phase::WarmUp, history: History::new(&layout), parts, layout: Arc::new(layout) }
+        let incidents = Incidents::default();
+        Self { phase: Phase::WarmUp, history: History::new(&layout), incidents, parts, layout: Arc::new(layout) }
     }
 }
 
@@ -125,6 +133,23 @@ impl Deployer for KafkaDeployer {
     fn handle(&mut self, unit: UnitId, event: Event, now: Instant, out: &mut Output) -> Result<()> {
         let layout = &*self.layout;
         let unit = &layout.units[usize::from(unit.0)];
+        let process = layout.process(unit.process);
+        match event {
+            Event::Incident(incident) => {
+                self.incidents.report(process, Parts::is_server(process), incident, out);
+                return Ok(());
+            }
+            Event::Erased => {
+                let is_voter = matches!(process.kind, ProcessKind::Controller { .. } | ProcessKind::ZooKeeper { .. });
+                if is_voter || unit.joined.is_some() {
+                    self.incidents.on_voter_erased(process.cluster);
+                }
+                return Ok(());
+            }
+            Event::Started => self.incidents.on_started(process.id),
+            _ => {}
+        }
+
         let mut context = Context { layout, now, phase: self.phase, out, history: &mut self.history };
         if let Some(saw) = life_cycle(&event) {
             for id in unit.joined.map(|(controller, _)| controller).into_iter().chain([unit.process]) {
@@ -132,11 +157,13 @@ impl Deployer for KafkaDeployer {
             }
         }
 
-        let process = layout.process(unit.process);
         let result = match &event {
             Event::Line(line) if mirrors::is_report(line) => self.parts.mirrors.handle(process, event, &mut context),
             _ => self.parts.all_mut()[Parts::index(process)].handle(process, event, &mut context),
         };
+        if Parts::is_server(process) && self.parts.servers.status(process).is_serving {
+            self.incidents.on_serving(process.id);
+        }
         if self.parts.admins.is_set_up(process.id) {
             self.parts.clients.on_topics_created(process.cluster, &mut context);
         }
@@ -168,6 +195,6 @@ fn life_cycle(event: &Event) -> Option<Saw> {
         Event::Ended { status: Some(status) } => Some(Saw::Exited { why: format!("exit status {status}") }),
         Event::Paused => Some(Saw::Paused),
         Event::Resumed => Some(Saw::Resumed),
-        Event::Line(_) | Event::Signal(_) | Event::Order(_) => None,
+        Event::Line(_) | Event::Signal(_) | Event::Order(_) | Event::Erased | Event::Incident(_) => None,
     }
 }

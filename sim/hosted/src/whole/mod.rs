@@ -7,6 +7,7 @@ mod admin;
 mod clients;
 mod deployer;
 mod history;
+mod incidents;
 mod layout;
 mod mirrors;
 mod servers;

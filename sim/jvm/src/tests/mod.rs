@@ -2,6 +2,7 @@
 
 mod clocks;
 mod files;
+mod incidents;
 mod processes;
 mod sockets;
 mod threads;

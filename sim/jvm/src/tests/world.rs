@@ -17,10 +17,11 @@ use faultline_types::time::{Instant, Span};
 use crate::jdk::Jdk;
 use crate::{Application, Deployer, Event, Output, Pool, Program, Tuning, Unit, UnitId, data_path, launch};
 
-const SOURCES: [(&str, &str); 6] = [
+const SOURCES: [(&str, &str); 7] = [
     ("Case.java", include_str!("programs/Case.java")),
     ("ClockCases.java", include_str!("programs/ClockCases.java")),
     ("FileCases.java", include_str!("programs/FileCases.java")),
+    ("IncidentCases.java", include_str!("programs/IncidentCases.java")),
     ("ProcessCases.java", include_str!("programs/ProcessCases.java")),
     ("SocketCases.java", include_str!("programs/SocketCases.java")),
     ("ThreadCases.java", include_str!("programs/ThreadCases.java")),
@@ -65,6 +66,10 @@ impl Deployer for Cases {
         let text = match event {
             Event::Line(line) => line,
             Event::Ended { status: Some(status) } => format!("exit {status}"),
+            Event::Incident(it) if self.0[usize::from(unit.0)].starts_with("IncidentCases") => {
+                let disk = if it.had_disk_error { " after a disk error" } else { "" };
+                format!("{:?} in {}{disk}: {}\n{}", it.kind, it.thread, it.message, it.trace)
+            }
             _ => return Ok(()),
         };
         out.observe(ProcessId(unit.0), Observation::Guest { report: Box::new(Report::Event { text: text.into() }) });

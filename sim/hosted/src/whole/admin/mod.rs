@@ -94,7 +94,7 @@ impl Part for Admins {
             Event::Started => admin.on_start(process, context),
             Event::Ended { status: Some(1) } => bail!("the admin program has failed; see its log"),
             Event::Ended { .. } => admin.is_running = false,
-            Event::Paused | Event::Resumed => {}
+            Event::Paused | Event::Resumed | Event::Erased | Event::Incident(_) => {}
             Event::Line(line) => {
                 let report = serde_json::from_str(&line).with_context(|| format!("cannot read the report {line}"))?;
                 admin.on_report(report, process, context)?;

@@ -139,7 +139,7 @@ impl Part for Clients {
                 client.is_redirected = is_redirected;
                 context.send(process.id, if is_redirected { "redirect" } else { "restore" }.to_owned());
             }
-            Event::Paused | Event::Resumed => {}
+            Event::Paused | Event::Resumed | Event::Erased | Event::Incident(_) => {}
             Event::Signal(_) | Event::Order(_) => bail!("a client cannot handle {event:?}"),
         }
         Ok(())

@@ -243,7 +243,7 @@ impl Part for Servers {
                 self.on_report(process, report, context)?;
             }
             Event::Order(order) => self.on_order(process, order, context)?,
-            Event::Signal(_) => {}
+            Event::Signal(_) | Event::Erased | Event::Incident(_) => {}
         }
         Ok(())
     }

@@ -89,7 +89,7 @@ final class ProcessCases {
   static void logging() throws Exception {
     Thread.sleep(2_000);
     for (String logger : new String[] {"a.b.C", "a.bc"}) {
-      if (Logs.isKept() && Logs.isEnabled(logger, Logs.TRACE)) {
+      if (Logs.isWanted(logger, Logs.TRACE)) {
         Logs.write(logger, Logs.TRACE, () -> UUID.randomUUID().toString(), null);
       }
     }

@@ -62,6 +62,7 @@ pub struct Summary<'a> {
     plan: &'a Plan,
     finished: &'a Finished,
     incidents: Vec<Incident>,
+    logged_errors: Vec<String>,
 }
 
 /// The consequence that a headline states.
@@ -75,7 +76,8 @@ struct Lead {
 impl<'a> Summary<'a> {
     /// Creates the summary of a finished run with its timeline.
     pub fn new(plan: &'a Plan, finished: &'a Finished, timeline: &[Line]) -> Self {
-        Self { plan, finished, incidents: incidents::of(plan, timeline) }
+        let logged_errors = hosted::logged_errors(&plan.scenario, timeline);
+        Self { plan, finished, incidents: incidents::of(plan, timeline), logged_errors }
     }
 
     /// Formats the first line: the status, the consequence and the faults behind it.
@@ -161,6 +163,7 @@ impl<'a> Summary<'a> {
         rows(&mut out, "Cut off", outside::sentence(&self.plan.scenario, result));
         rows(&mut out, "Data", self.sizes(result));
         out += &self.mirror_rows(result);
+        rows(&mut out, "Errors", self.logged_errors.iter().cloned());
 
         let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
         rows(&mut out, "Allowed", allowed);

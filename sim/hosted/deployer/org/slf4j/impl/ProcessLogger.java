@@ -13,13 +13,13 @@ final class ProcessLogger extends MarkerIgnoringBase {
   }
 
   private void write(int level, String message, Throwable error) {
-    if (Logs.isKept() && Logs.isEnabled(name, level)) {
+    if (Logs.isWanted(name, level)) {
       Logs.write(name, level, () -> message, error);
     }
   }
 
   private void format(int level, String pattern, Object... arguments) {
-    if (Logs.isKept() && Logs.isEnabled(name, level)) {
+    if (Logs.isWanted(name, level)) {
       Throwable error = MessageFormatter.getThrowableCandidate(arguments);
       Logs.write(
           name, level, () -> MessageFormatter.arrayFormat(pattern, arguments).getMessage(), error);

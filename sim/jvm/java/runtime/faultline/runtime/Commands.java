@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import jdk.internal.faultline.Clock;
 import jdk.internal.faultline.Environment;
+import jdk.internal.faultline.Incidents.Incident;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Scheduler;
 
@@ -140,6 +141,11 @@ final class Commands implements Environment {
   @Override
   public void exited(Machine machine, int status) {
     units.get(machine.index).exited(status);
+  }
+
+  @Override
+  public void report(Machine machine, Incident incident) {
+    effects.incident(machine, incident);
   }
 
   @Override

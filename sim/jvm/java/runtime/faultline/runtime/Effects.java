@@ -3,8 +3,11 @@ package faultline.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 import jdk.internal.faultline.Disk;
+import jdk.internal.faultline.Incidents.Incident;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Scheduler;
 
@@ -22,6 +25,7 @@ final class Effects {
   private static final int LINE = 9;
   private static final int EXIT = 10;
   private static final int LOST_DATA = 11;
+  private static final int INCIDENT = 12;
 
   /** The bytes of the length, the time, the next wake-up and the digest. */
   private static final int HEADER = 28;
@@ -40,18 +44,26 @@ final class Effects {
 
   private int lengthAt;
 
+  /** The incidents of this reply. Their texts depend on the JDK's build, so the digest omits them. */
+  private final List<Runnable> incidents = new ArrayList<>();
+
   boolean isEmpty() {
-    return buffer.position() == HEADER;
+    return buffer.position() == HEADER && incidents.isEmpty();
   }
 
   /** Returns the reply, which is valid until the next effect. */
   ByteBuffer takeReply() {
-    int end = buffer.position();
-    if (!isEmpty()) {
+    if (buffer.position() > HEADER) {
       checksum.reset();
-      checksum.update(buffer.array(), HEADER, end - HEADER);
+      checksum.update(buffer.array(), HEADER, buffer.position() - HEADER);
       Scheduler.fold(checksum.getValue());
     }
+    if (!incidents.isEmpty()) {
+      incidents.forEach(Runnable::run);
+      incidents.clear();
+    }
+
+    int end = buffer.position();
     buffer.clear().putInt(end - Integer.BYTES);
     buffer.putLong(Scheduler.now()).putLong(Scheduler.nextWake()).putLong(Scheduler.digest());
     sender = null;
@@ -100,10 +112,28 @@ final class Effects {
   }
 
   void line(Machine machine, String line) {
-    byte[] bytes = line.getBytes(UTF_8);
-    begin(LINE, machine).putInt(bytes.length);
-    reserve(bytes.length);
-    buffer.put(bytes);
+    begin(LINE, machine);
+    putText(line);
+  }
+
+  void incident(Machine machine, Incident incident) {
+    incidents.add(() -> putIncident(machine, incident));
+  }
+
+  private void putIncident(Machine machine, Incident incident) {
+    reserve(FIXED_PART);
+    buffer.put((byte) INCIDENT).putChar((char) machine.index).put((byte) incident.kind());
+    buffer.put((byte) (incident.hadDiskError() ? 1 : 0));
+    buffer.put((byte) (incident.isShuttingDown() ? 1 : 0));
+    putText(incident.thread());
+    putText(incident.message());
+    putText(incident.trace());
+  }
+
+  private void putText(String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    reserve(Integer.BYTES + bytes.length);
+    buffer.putInt(bytes.length).put(bytes);
   }
 
   void exit(Machine machine, int status) {

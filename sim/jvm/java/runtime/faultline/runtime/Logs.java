@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import jdk.internal.faultline.Failure;
+import jdk.internal.faultline.Incidents;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Scheduler;
 
@@ -103,13 +104,20 @@ public final class Logs {
     return Math.max(logger.lastIndexOf('.', end - 1), logger.lastIndexOf('$', end - 1));
   }
 
-  /** Returns whether the caller's lines are kept, so that it is worth formatting them. */
-  public static boolean isKept() {
-    return directory != null && Scheduler.isSimulated();
+  /** Returns whether a line of the caller has any use, so that it is worth passing to write. */
+  public static boolean isWanted(String logger, int level) {
+    return Scheduler.isSimulated()
+        && (level == ERROR || directory != null && isEnabled(logger, level));
   }
 
-  /** Writes a line of the calling thread, whose logs are kept. The error may be null. */
+  /** Writes a line that is wanted, and tells the deployer of an error. The exception may be null. */
   public static void write(String logger, int level, Supplier<String> message, Throwable error) {
+    if (level == ERROR) {
+      Incidents.logged(logger, message, error);
+    }
+    if (directory == null) {
+      return;
+    }
     Scheduler.whileLogging(
         () -> {
           StringWriter text = new StringWriter();

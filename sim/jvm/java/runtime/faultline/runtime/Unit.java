@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import jdk.internal.faultline.Failure;
+import jdk.internal.faultline.Incidents;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Scheduler;
 import jdk.internal.faultline.SimulatedProcess;
@@ -97,6 +98,7 @@ final class Unit {
       main.invokeExact(arguments);
     } catch (Throwable error) {
       process.finalStatus = 1;
+      Incidents.uncaught(error);
       Thread self = Thread.currentThread();
       self.getUncaughtExceptionHandler().uncaughtException(self, error);
     }

@@ -87,7 +87,7 @@ public final class Disk {
       reclaim();
     }
     if (writeError != 0 || length > free) {
-      throw new IOException(ERRORS[writeError != 0 ? writeError : FULL]);
+      throw failure(writeError != 0 ? writeError : FULL);
     }
 
     DirtyFile known = dirty.get(file.inode());
@@ -114,7 +114,7 @@ public final class Disk {
       Scheduler.block(Scheduler.NEVER);
     }
     if (sync.error != 0) {
-      throw new IOException(ERRORS[sync.error]);
+      throw failure(sync.error);
     }
 
     DirtyFile known = dirty.get(file.inode());
@@ -136,11 +136,16 @@ public final class Disk {
     mapped.add(path);
   }
 
+  private static IOException failure(int error) {
+    Scheduler.process().hadDiskError = true;
+    return new IOException(ERRORS[error]);
+  }
+
   private void checkDir(String path) throws IOException {
     for (int i = 0; failingDirs != 0 && path != null && i < Math.min(dirs.size(), 64); i++) {
       boolean isInside = (path + "/").contains("/" + machine.name + "/" + dirs.get(i) + "/");
       if (isInside && (failingDirs >>> i & 1) != 0) {
-        throw new IOException(ERRORS[IO]);
+        throw failure(IO);
       }
     }
   }

@@ -8,6 +8,9 @@ public interface Environment {
   /** Handles the exit of a machine's process, none of whose threads will run again. */
   void exited(Machine machine, int status);
 
+  /** Passes a failure in a machine's process on to its deployer. */
+  void report(Machine machine, Incidents.Incident incident);
+
   /** Asks for an fsync, which {@link Disk#synced} completes. */
   void requestSync(Machine machine, int token);
 }

@@ -38,19 +38,25 @@ public final class Monitors {
       waiters.clear();
     }
 
-    private boolean isHeld(Object lock) {
+    /** Returns the thread that holds a monitor, or null. */
+    Fiber holder(Object lock) {
+      return Scheduler.current.holds(lock) ? Scheduler.current : otherHolder(lock);
+    }
+
+    private Fiber otherHolder(Object lock) {
       for (int i = 0; i < holders.size(); i++) {
         if (holders.get(i).holds(lock)) {
-          return true;
+          return holders.get(i);
         }
       }
-      return false;
+      return null;
     }
 
     private void acquire(Fiber self, Object lock) {
-      while (isHeld(lock)) {
+      while (otherHolder(lock) != null) {
         self.wanted = lock;
         contenders.add(self);
+        Deadlocks.check(self);
         Scheduler.block(Scheduler.NEVER);
         contenders.remove(self);
         self.wanted = null;

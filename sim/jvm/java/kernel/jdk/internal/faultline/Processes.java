@@ -14,12 +14,25 @@ public final class Processes {
 
   /** Ends the caller's process at once. */
   public static void halt(Runtime runtime, int status) {
+    Incidents.exiting(status);
+    stop(status);
+  }
+
+  private static void stop(int status) {
     Scheduler.process().haltStatus = status;
     blockForever();
   }
 
   /** Runs the shutdown hooks, and ends the caller's process. A second caller waits for that. */
   public static void exit(Runtime runtime, int status) {
+    if (!Scheduler.process().isShuttingDown) {
+      Incidents.exiting(status);
+    }
+    shutDown(status);
+  }
+
+  /** Like {@link #exit}, for an end that the program has not asked for. */
+  static void shutDown(int status) {
     SimulatedProcess process = Scheduler.process();
     if (process.isShuttingDown) {
       blockForever();
@@ -37,7 +50,7 @@ public final class Processes {
         }
       }
     }
-    halt(runtime, status);
+    stop(status);
   }
 
   private static void blockForever() {

@@ -39,6 +39,12 @@ public final class SimulatedProcess {
   int userThreads;
   boolean isShuttingDown;
 
+  /** Whether a fault of its disk has failed one of its calls. */
+  boolean hadDiskError;
+
+  /** The true time at which each kind of logged error was last reported. */
+  final Map<String, Long> loggedErrors = new HashMap<>();
+
   /** The status with which a thread has halted it, or null. */
   Integer haltStatus;
 
@@ -61,7 +67,7 @@ public final class SimulatedProcess {
 
   /** Runs the shutdown hooks and exits, as the JVM does on SIGTERM. */
   public void terminate() {
-    spawn("SIGTERM handler", true, () -> Processes.exit(null, 128 + 15));
+    spawn("SIGTERM handler", true, () -> Processes.shutDown(128 + 15));
   }
 
   /** Drops its threads, so no {@code finally} block runs, and releases its files. */
@@ -93,6 +99,7 @@ public final class SimulatedProcess {
     files.clear();
     mappings.clear();
     shutdownHooks.clear();
+    loggedErrors.clear();
     defaultHandler = null;
     commonPool = null;
     attachment = null;

@@ -29,6 +29,7 @@ public final class Threads {
     try {
       self.thread.run();
     } catch (Throwable error) {
+      Incidents.uncaught(error);
       dispatch(self.thread, error);
     }
 
@@ -40,7 +41,7 @@ public final class Threads {
     }
     SimulatedThreads.release(self.thread);
     if (!self.thread.isDaemon() && --process.userThreads == 0) {
-      process.spawn("DestroyJavaVM", true, () -> Processes.exit(null, process.finalStatus));
+      process.spawn("DestroyJavaVM", true, () -> Processes.shutDown(process.finalStatus));
     }
   }
 
@@ -52,7 +53,7 @@ public final class Threads {
     }
   }
 
-  private static Fiber fiberOf(Thread thread) {
+  static Fiber fiberOf(Thread thread) {
     if (Scheduler.carrier != null && SimulatedThreads.continuation(thread) instanceof Fiber fiber) {
       // While it runs a fiber, the carrier has that continuation too.
       return fiber.thread == thread ? fiber : null;
@@ -195,8 +196,11 @@ public final class Threads {
       self.isParked = true;
       if (isAbsolute) {
         Scheduler.block(Scheduler.afterMillis(Math.max(1, time - Clocks.currentTimeMillis())));
+      } else if (time == 0) {
+        Deadlocks.check(self);
+        Scheduler.block(Scheduler.NEVER);
       } else {
-        Scheduler.block(time == 0 ? Scheduler.NEVER : Scheduler.after(time));
+        Scheduler.block(Scheduler.after(time));
       }
       self.isParked = false;
     }
