@@ -29,6 +29,7 @@ public final class Link {
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private final Effects effects = new Effects();
   private final Commands commands = new Commands(effects);
+  private final Heap heap = new Heap();
   private byte[] frame = new byte[1 << 16];
 
   private Link() {}
@@ -87,6 +88,7 @@ public final class Link {
       String time = Logs.seconds(now) + " and " + Logs.seconds(Scheduler.now()) + " s";
       throw Failure.abort("a run did not repeat: its threads first differ between " + time, null);
     }
+    heap.afterRequest();
     return true;
   }
 }
