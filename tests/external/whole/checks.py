@@ -10,10 +10,12 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from common import JARS, LIGHT, SIM, expect
+from common import JARS, LIGHT, ROOT, SIM, expect
 
 WAN = ("fuzz", "wan-cut-two-controllers", "--keep-configuration", "--profile=wan", "--topics=1", "--rate=10")
 KILL = ("--fault=kill broker1 for 10s", *LIGHT)
+LOGS = "--kafka-logs=logs"
+RELEASE = Path(os.environ["XDG_CACHE_HOME"]) / "faultline/releases/kafka-3.9.1"
 
 
 def split_brain(work: Path) -> None:
@@ -23,7 +25,7 @@ def split_brain(work: Path) -> None:
     output = expect(work, 1, "Whole Kafka 3.9.1", "replay", "split/failures/56.min.flt", JARS)
     assert output.startswith("reproduced"), output
 
-    trace = ("--kafka-logs=logs", "--kafka-log-level=TRACE")
+    trace = (LOGS, "--kafka-log-level=TRACE")
     expect(work, 1, "Two controllers were active", "replay", "56.min.hosted.flt", JARS, *trace)
     assert " TRACE [" in (work / "logs" / "broker1.log").read_text()
     assert "org.apache.zookeeper.server.quorum" in (work / "logs" / "zk1.log").read_text()
@@ -51,6 +53,27 @@ def causes(work: Path) -> None:
     assert "acks=1:" not in output, output
 
 
+def incidents(work: Path) -> None:
+    """A dead thread and a halt fail a run with their stacks, a caught mistake is listed, and a failed disk is neither."""
+    output = expect(work, 0, "Nothing was lost", "run", "--fault=disk-error broker1 for 10s", *LIGHT, JARS, LOGS)
+    assert "exits with status 1" in (work / "logs" / "broker1.log").read_text()
+    assert "Errors" not in output, output
+
+    fetcher, apis = ("kafka.server.ReplicaFetcherThread", "doWork"), ("kafka.server.KafkaApis", "handleFetchRequest")
+    mistake = 'throw new IllegalStateException("planted");'
+    for method, code, status, text in (
+        (fetcher, mistake, 1, "lost its thread ReplicaFetcherThread"),
+        (fetcher, "Runtime.getRuntime().halt(7);", 1, "exited with status 7"),
+        (apis, mistake, 0, "logged java.lang.IllegalStateException: planted"),
+    ):
+        shutil.rmtree(work / "patched", ignore_errors=True)
+        class_path = f"{os.environ['JAVASSIST']}:{RELEASE}/*"
+        patch = [ROOT / "tests/external/hosted/Patch.java", "patched", *method, f"if (Math.random() < 0.002) {code}"]
+        subprocess.run(["java", "-cp", class_path, *patch], cwd=work, check=True, timeout=120)
+        output = expect(work, status, text, "run", *KILL, "--kafka-jars=patched", JARS)
+        assert ".".join(method) in output, output
+
+
 def mirror(work: Path) -> None:
     """A cut of the WAN shows as the lag of a real MirrorMaker."""
     run = ("run", "mirror-wan-cut", *LIGHT, "--max-mirror-lag=30s", JARS)
@@ -68,7 +91,7 @@ def bad_jars(work: Path) -> None:
     """Jars that are missing or damaged give an error."""
     expect(work, 2, "--offline", "run", "--kafka-jars=3.5.0", "--offline")
     expect(work, 0, "PASS", "run", *KILL, JARS)
-    shutil.copytree(Path(os.environ["XDG_CACHE_HOME"]) / "faultline/releases/kafka-3.9.1", work / "libs")
+    shutil.copytree(RELEASE, work / "libs")
     raft = work / "libs/kafka-raft-3.9.1.jar"
     raft.write_bytes(raft.read_bytes()[:100_000])
     expect(work, 2, raft.name, "run", "--kafka-jars=libs")
@@ -121,7 +144,8 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    checks = {check.__name__: check for check in (split_brain, loss, causes, mirror, releases, bad_jars, signals)}
+    every = (split_brain, loss, causes, incidents, mirror, releases, bad_jars, signals)
+    checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:
             sys.exit(f"there is no check `{name}`; expected {', '.join(checks)}")

@@ -44,7 +44,9 @@ final class Effects {
 
   private int lengthAt;
 
-  /** The incidents of this reply. Their texts depend on the JDK's build, so the digest omits them. */
+  /**
+   * The incidents of this reply. Their texts depend on the JDK's build, so the digest omits them.
+   */
   private final List<Runnable> incidents = new ArrayList<>();
 
   boolean isEmpty() {

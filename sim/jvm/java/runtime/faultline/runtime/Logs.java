@@ -110,7 +110,9 @@ public final class Logs {
         && (level == ERROR || directory != null && isEnabled(logger, level));
   }
 
-  /** Writes a line that is wanted, and tells the deployer of an error. The exception may be null. */
+  /**
+   * Writes a line that is wanted, and tells the deployer of an error. The exception may be null.
+   */
   public static void write(String logger, int level, Supplier<String> message, Throwable error) {
     if (level == ERROR) {
       Incidents.logged(logger, message, error);

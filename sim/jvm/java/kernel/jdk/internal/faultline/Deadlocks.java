@@ -47,8 +47,11 @@ final class Deadlocks {
 
     // Only subclasses can ask for the owner.
     Unsafe unsafe = Unsafe.getUnsafe();
-    long field = unsafe.objectFieldOffset(AbstractOwnableSynchronizer.class, "exclusiveOwnerThread");
-    return unsafe.getReference(blocker, field) instanceof Thread owner ? Threads.fiberOf(owner) : null;
+    long field =
+        unsafe.objectFieldOffset(AbstractOwnableSynchronizer.class, "exclusiveOwnerThread");
+    return unsafe.getReference(blocker, field) instanceof Thread owner
+        ? Threads.fiberOf(owner)
+        : null;
   }
 
   private static String names(ArrayList<Fiber> cycle) {
@@ -65,7 +68,8 @@ final class Deadlocks {
       Fiber fiber = cycle.get(i);
       text.append(fiber.thread.getName()).append(" waits for a lock of ");
       text.append(cycle.get((i + 1) % cycle.size()).thread.getName()).append('\n');
-      text.append(Incidents.frames(i == 0 ? new Throwable().getStackTrace() : fiber.getStackTrace()));
+      text.append(
+          Incidents.frames(i == 0 ? new Throwable().getStackTrace() : fiber.getStackTrace()));
     }
     return text.toString();
   }
