@@ -26,6 +26,8 @@ pub(crate) struct Preconditions {
     checks_broker_epochs: bool,
     /// See [`crate::assume_unseen_losses`].
     assumes_losses: bool,
+    /// Whether a broker whose logs are not observed has lost unflushed data.
+    has_unseen_loss: bool,
     /// By partition index, then by broker index.
     windows: Vec<Option<LossPeriod>>,
     open: usize,
@@ -130,6 +132,7 @@ impl Preconditions {
             min_isr: (0..partitions).map(|partition| roster.config.min_isr_of(partition) as usize).collect(),
             checks_broker_epochs: roster.config.checks_broker_epochs(),
             assumes_losses: false,
+            has_unseen_loss: false,
             brokers: roster.brokers.len(),
             config_lag: roster.config.session_timeout * 2,
             windows: vec![None; roster.brokers.len() * partitions],
@@ -318,6 +321,7 @@ impl Preconditions {
         if !self.assumes_losses {
             return;
         }
+        self.has_unseen_loss = true;
         for partition in 0..self.partitions.len() {
             let Some(state) = store.partition(partition) else { continue };
             // Below the minimum, a replica outside the ISR may be an eligible leader replica.
@@ -333,6 +337,15 @@ impl Preconditions {
             window.lost_from = Some(0);
             self.refresh(partition, at);
         }
+    }
+
+    /// Returns the reason, if any, that allows a loss in an internal topic of which not even the ISRs are observed.
+    pub(crate) fn untracked_loss(&self) -> Option<Permit> {
+        if !self.assumes_losses {
+            return None;
+        }
+        let elsewhere = (0..self.partitions.len()).find_map(|partition| self.log(partition, u64::MAX));
+        elsewhere.or(self.has_unseen_loss.then_some(Permit::LossyRestarts))
     }
 
     /// Closes the periods of [`Self::on_unseen_loss`] whose replica has joined the ISR, or leads an ISR that has grown.

@@ -15,6 +15,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 
 /** A consumer in a group. Its records count as processed as soon as a poll returns them. */
 final class Member implements ConsumerRebalanceListener {
@@ -80,11 +81,25 @@ final class Member implements ConsumerRebalanceListener {
   @SuppressWarnings("deprecation") // Its replacement needs 4.1.
   void fail(RuntimeException error) {
     error.printStackTrace();
-    String name = Applications.errorName(error);
-    Json.emit("fatal", "error", name.equals("UNKNOWN_SERVER_ERROR") ? null : name);
+    Json.emit("fatal", "error", fatalError(error));
     onPartitionsLost(List.copyOf(owned));
     hasFailed = true;
     close(() -> reader.consumer().close(Duration.ZERO));
+  }
+
+  /** Returns the name of the coordinator's error; null if the consumer has failed by itself. */
+  private static String fatalError(RuntimeException error) {
+    String name = Applications.errorName(error);
+    if (!name.equals(Errors.UNKNOWN_SERVER_ERROR.name())) {
+      return name;
+    }
+    // Of an error that it does not expect, the consumer keeps only the message.
+    for (Errors code : Errors.values()) {
+      if (code != Errors.NONE && String.valueOf(error.getMessage()).endsWith(code.message())) {
+        return code.name();
+      }
+    }
+    return null;
   }
 
   /** Commits, revokes the partitions and leaves the group, unless the member is static. */
