@@ -240,19 +240,23 @@ pub fn files(names: &[String]) -> String {
 
 /// Returns the lines of the stack trace of a run's exception; none if it has none.
 pub(crate) fn stack_trace(results: &CheckResults) -> Vec<String> {
-    let lines = Exception::of(results).into_iter().flat_map(|exception| exception.trace.lines());
-    lines.map(|line| line.replace('\t', "  ")).collect()
+    let Some(Exception { what, trace, .. }) = Exception::of(results) else { return Vec::new() };
+    // On whole Kafka the first line is no exception, but the headline's words.
+    let has_summary = !what.contains(" threw ");
+    trace.lines().skip(has_summary.into()).map(|line| line.replace('\t', "  ")).collect()
 }
 
 /// Returns a sentence for each kind of exception that whole Kafka has logged, and that no fault explains.
-pub(crate) fn logged_errors(scenario: &Scenario, timeline: &[Line]) -> Vec<String> {
+pub(crate) fn logged_errors(scenario: &Scenario, timeline: &[Line], results: &CheckResults) -> Vec<String> {
     if !is_whole(scenario) {
         return Vec::new();
     }
 
     let deployment = scenario.deployment();
     let mut errors = Vec::new();
-    for line in timeline {
+    // The error with which a server stops is reported as that violation.
+    let end = Exception::of(results).map(|exception| exception.at);
+    for line in timeline.iter().filter(|line| Some(line.at) != end) {
         // Whole Kafka has no guests, so it has no other events of this kind.
         if let Event::Observed { process, observation: Observation::Guest { report } } = &line.event
             && let Report::Event { text } = &**report

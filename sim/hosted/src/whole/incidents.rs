@@ -82,6 +82,7 @@ impl Incidents {
                 out.observe_for_reports(process.id, guest(Report::Event { text }));
             }
             Outcome::Violation(text) => {
+                let text = Vec::from_iter(text.lines().filter(|line| !is_runtime_frame(line))).join("\n");
                 out.observe(
                     process.id,
                     guest(Report::Violation { name: EXCEPTION.into(), detail: Detail(text.into()) }),
@@ -149,6 +150,14 @@ fn root_cause(trace: &str) -> (&str, &str) {
     let mut frames = innermost.lines().filter_map(|line| line.strip_prefix("\tat "));
     let frame = frames.find(|frame| !frame.starts_with("java.base/") && !frame.starts_with("scala."));
     (innermost.lines().next().unwrap_or_default(), frame.unwrap_or("no stack"))
+}
+
+/// Returns whether a line of a stack trace is one that a real JVM would not have.
+fn is_runtime_frame(line: &str) -> bool {
+    let frame = line.trim_start().strip_prefix("at ").unwrap_or_default();
+    ["faultline.runtime.", "java.base/jdk.internal.faultline.", "java.base/jdk.internal.vm."]
+        .iter()
+        .any(|package| frame.starts_with(package))
 }
 
 fn class(first_line: &str) -> &str {

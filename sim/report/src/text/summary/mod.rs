@@ -76,7 +76,7 @@ struct Lead {
 impl<'a> Summary<'a> {
     /// Creates the summary of a finished run with its timeline.
     pub fn new(plan: &'a Plan, finished: &'a Finished, timeline: &[Line]) -> Self {
-        let logged_errors = hosted::logged_errors(&plan.scenario, timeline);
+        let logged_errors = hosted::logged_errors(&plan.scenario, timeline, &finished.judgement);
         Self { plan, finished, incidents: incidents::of(plan, timeline), logged_errors }
     }
 
