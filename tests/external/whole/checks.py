@@ -37,6 +37,10 @@ def loss(work: Path) -> None:
     expect(work, 1, "--max-lost 0", *run)
     expect(work, 0, "Nothing was lost", *run, "--set=acks=all")
 
+    # The storage was formatted less than 30 s ago, and the tool has not flushed `bootstrap.checkpoint`.
+    blackout = "--fault=host-crash controllers unsynced=lose at 0s for 5s"
+    expect(work, 0, "Nothing was lost", "run", "three-zones", *LIGHT, blackout, "--deny=not-recovered", JARS)
+
 
 def causes(work: Path) -> None:
     """Causes that the clients and the faults show are named, and a property that Kafka rejects is the user's error."""

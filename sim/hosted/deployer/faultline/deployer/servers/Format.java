@@ -1,11 +1,15 @@
 package faultline.deployer.servers;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /** Formats a KRaft node's storage, as a start script does, if any of its directories is new. */
 public final class Format {
@@ -14,8 +18,13 @@ public final class Format {
   /** Takes the configuration file, and further arguments of {@code kafka-storage.sh format}. */
   public static void main(String[] arguments) throws Throwable {
     String file = arguments[0];
-    if (!needsFormat(Configuration.load(file))) {
+    List<String> directories = directories(Configuration.load(file));
+    if (!needsFormat(directories)) {
       return;
+    }
+    // The tool flushes only some of its files, but a cluster was set up long before its faults.
+    if (Boolean.getBoolean("faultline.check")) {
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> directories.forEach(Format::flush)));
     }
 
     Configuration.checkKafka(file);
@@ -29,10 +38,25 @@ public final class Format {
     }
   }
 
-  private static boolean needsFormat(Properties properties) {
+  private static void flush(String directory) {
+    try (Stream<Path> paths = Files.walk(Path.of(directory))) {
+      for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+          channel.force(true);
+        }
+      }
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  private static List<String> directories(Properties properties) {
     List<String> directories = new ArrayList<>(Server.split(properties.getProperty("log.dirs")));
     directories.addAll(Server.split(properties.getProperty("metadata.log.dir", "")));
+    return directories;
+  }
 
+  private static boolean needsFormat(List<String> directories) {
     boolean hasNew = false;
     for (String name : directories) {
       Path directory = Path.of(name);
