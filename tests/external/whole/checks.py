@@ -58,7 +58,7 @@ def causes(work: Path) -> None:
 
 
 def incidents(work: Path) -> None:
-    """A dead thread and a halt fail a run with their stacks, a caught mistake is listed, and a failed disk is neither."""
+    """A dead thread and a halt fail a run with their stacks. A caught mistake is listed, and a failed disk is not."""
     output = expect(work, 0, "Nothing was lost", "run", "--fault=disk-error broker1 for 10s", *LIGHT, JARS, LOGS)
     assert "exits with status 1" in (work / "logs" / "broker1.log").read_text()
     assert "Errors" not in output, output
