@@ -72,7 +72,7 @@ def incidents(work: Path) -> None:
     ):
         shutil.rmtree(work / "patched", ignore_errors=True)
         class_path = f"{os.environ['JAVASSIST']}:{RELEASE}/*"
-        patch = [ROOT / "tests/external/hosted/Patch.java", "patched", *method, f"if (Math.random() < 0.002) {code}"]
+        patch = [f"{ROOT}/tests/external/hosted/Patch.java", "patched", *method, f"if (Math.random() < 0.002) {code}"]
         subprocess.run(["java", "-cp", class_path, *patch], cwd=work, check=True, timeout=120)
         output = expect(work, status, text, "run", *KILL, "--kafka-jars=patched", JARS)
         assert ".".join(method) in output, output
