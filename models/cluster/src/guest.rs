@@ -22,7 +22,7 @@ pub trait Backend: Debug + Send + Sync + RefUnwindSafe {
     /// Handles an input of the guest `ctx.me`.
     fn on_input(&self, input: In, phase: Phase, ctx: &mut Ctx<'_>);
 
-    /// Crashes a guest; see [`Process::crash`](faultline_types::process::Process::crash).
+    /// Crashes a guest; see [`Process::crash`].
     fn crash(&self, guest: ProcessId, loss: Loss, random: &mut Random) -> bool;
 
     /// Returns an independent copy that continues from the current state.
