@@ -1,4 +1,4 @@
-//! The failures of a program that its deployer is told of.
+//! The failures of a program that the runtime reports to its deployer.
 
 use faultline_types::id::ProcessId;
 
