@@ -238,6 +238,8 @@ pub(super) struct Roster {
     pub(super) preset: Preset,
     /// See [`crate::tolerate_forgotten_expansions`].
     pub(super) tolerates_forgotten_expansions: bool,
+    /// See [`crate::observe_from_outside`].
+    pub(super) is_seen_from_outside: bool,
     /// The replicas that lack data from before the run.
     pub(super) backlogs: BTreeMap<(TopicPartition, BrokerId), Backlog>,
 }
@@ -280,6 +282,7 @@ impl Roster {
             lost: BTreeSet::new(),
             preset: Preset::default(),
             tolerates_forgotten_expansions: false,
+            is_seen_from_outside: false,
             backlogs: BTreeMap::new(),
         }
     }

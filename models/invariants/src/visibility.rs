@@ -132,8 +132,7 @@ impl Invariant {
             | Self::GroupNoLoss
             | Self::GroupStable
             | Self::Consume
-            | Self::ClientAlive
-            | Self::TxnExactlyOnce => Visibility::MEMBERS,
+            | Self::ClientAlive => Visibility::MEMBERS,
             _ => return None,
         })
     }

@@ -1,6 +1,7 @@
 //! The interface between the runtime and the code that knows the programs.
 
 use std::fmt::Debug;
+use std::sync::Arc;
 
 use anyhow::Result;
 use faultline_cluster::messages::Timer;
@@ -38,6 +39,9 @@ pub struct Program {
     pub commands: Vec<Vec<String>>,
     /// The directories that can fail by themselves, in the engine's order, by their path in the unit's directory.
     pub dirs: Vec<String>,
+    /// The deployer gets the changes of each file whose path in the unit's directory contains one of these. If there
+    /// are any, it also gets the program's traffic.
+    pub watched: Vec<String>,
 }
 
 /// Returns the absolute path by which a program knows a file in its unit's directory. It is the same in every JVM.
@@ -69,6 +73,57 @@ pub enum Event {
     Signal(Timer),
     /// An operator has given it an order.
     Order(Order),
+    /// Its program has used a watched file or a connection. These events are in the order of the program's calls.
+    Io(Io),
+}
+
+/// An operation on a file or on a connection.
+#[derive(Clone, Debug)]
+pub enum Io {
+    /// A file has changed.
+    File {
+        /// Its path in the unit's directory.
+        path: String,
+        /// The change.
+        change: FileChange,
+    },
+    /// Something has happened on a connection.
+    Socket {
+        /// Its number, which is unique until the program ends.
+        socket: u32,
+        /// The event.
+        traffic: Traffic,
+    },
+}
+
+/// A change of a watched file. Positions are in bytes. Deletions are not reported.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FileChange {
+    /// The opening of a channel has created it.
+    Created,
+    /// These bytes were written at this position.
+    Written(u64, Arc<[u8]>),
+    /// It has lost its content from this position on, through a truncation or a power loss.
+    Cut(u64),
+    /// An fsync of its channel has returned.
+    Synced,
+    /// It was renamed to this watched path. It may be a directory.
+    Renamed(String),
+}
+
+/// An event on a connection.
+#[derive(Clone, Debug)]
+pub enum Traffic {
+    /// The program has asked for a connection to this port.
+    Connects(Port),
+    /// A connection to the program's port has arrived from this unit.
+    Accepted(Port, UnitId),
+    /// The program has written these bytes.
+    Sent(Arc<[u8]>),
+    /// These bytes have arrived. The program may read them later, or never.
+    Received(Arc<[u8]>),
+    /// The program has closed the connection.
+    Closed,
 }
 
 /// A failure in one thread of a program. Its texts may differ between builds of the JDK.

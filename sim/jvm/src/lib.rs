@@ -21,7 +21,9 @@ pub mod tools;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use self::classes::Application;
-pub use self::deployer::{Deployer, Event, Incident, IncidentKind, Output, Program, Unit, UnitId, data_path};
+pub use self::deployer::{
+    Deployer, Event, FileChange, Incident, IncidentKind, Io, Output, Program, Traffic, Unit, UnitId, data_path,
+};
 pub use self::logs::{Level, Logging, with_logs};
 pub use self::pool::{Pool, Tuning};
 pub use self::programs::launch;

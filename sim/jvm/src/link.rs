@@ -11,7 +11,7 @@ use faultline_types::id::Port;
 use faultline_types::process::{CloseReason, DiskError, Loss};
 use faultline_types::time::Instant;
 
-use crate::deployer::{Incident, IncidentKind, Program, UnitId};
+use crate::deployer::{FileChange, Incident, IncidentKind, Program, UnitId};
 use crate::logs::Logging;
 
 /// A connection's number within its unit. The JVM gives even ones to outgoing connections, and we odd ones to the others.
@@ -50,6 +50,7 @@ pub(crate) enum Effect {
     Exit(i32),
     LostData,
     Incident(Box<Incident>),
+    File(String, FileChange),
 }
 
 /// A list of commands in their wire format.
@@ -145,6 +146,7 @@ impl Commands {
             self.texts(words);
         }
         self.texts(&program.dirs);
+        self.texts(&program.watched);
     }
 
     fn surroundings(&mut self, it: Surroundings) {
@@ -276,8 +278,25 @@ impl<'a> Reader<'a> {
             10 => Effect::Exit(self.int()?.cast_signed()),
             11 => Effect::LostData,
             12 => Effect::Incident(Box::new(self.incident()?)),
+            13 => self.file()?,
             _ => bail!("the JVM's reply has the unknown effect {code}"),
         })
+    }
+
+    fn file(&mut self) -> Result<Effect> {
+        let [kind] = self.array()?;
+        let position = self.long()?;
+        let path = self.text()?;
+        let bytes = self.bytes()?;
+        let change = match kind {
+            0 => FileChange::Created,
+            1 => FileChange::Written(position, bytes.into()),
+            2 => FileChange::Cut(position),
+            3 => FileChange::Synced,
+            4 => FileChange::Renamed(String::from_utf8(bytes.to_vec())?),
+            _ => bail!("the JVM's reply has the unknown change {kind} of a file"),
+        };
+        Ok(Effect::File(path, change))
     }
 
     fn incident(&mut self) -> Result<Incident> {

@@ -13,8 +13,8 @@ use faultline_types::process::{CloseReason, Loss, TERMINATED};
 use faultline_types::random::Random;
 use faultline_types::time::Instant;
 
-use crate::deployer::{Deployer, Event, Output, Unit, UnitId};
-use crate::link::{Command, Commands, Effect, Reply};
+use crate::deployer::{Deployer, Event, Io, Output, Traffic, Unit, UnitId};
+use crate::link::{Command, Commands, Effect, Reply, SocketId};
 use crate::lock;
 use crate::pool::Pool;
 use crate::session::Session;
@@ -80,6 +80,8 @@ struct State {
 struct Place {
     unit: Unit,
     is_running: bool,
+    /// Whether the deployer gets the program's traffic.
+    is_watched: bool,
     is_paused: bool,
     is_terminating: bool,
     /// The status with which the program has exited, until the engine has taken it down.
@@ -96,6 +98,7 @@ impl Place {
         Self {
             unit,
             is_running: false,
+            is_watched: false,
             is_paused: false,
             is_terminating: false,
             status: None,
@@ -128,10 +131,40 @@ impl State {
         &mut self.places[usize::from(unit.0)]
     }
 
+    /// Passes an event on a connection to the deployer, if that watches the program.
+    fn on_traffic(&mut self, unit: UnitId, socket: SocketId, traffic: Traffic) {
+        if self.place(unit).is_watched {
+            self.events.push_back((unit, Event::Io(Io::Socket { socket, traffic })));
+        }
+    }
+
+    /// Queues an effect for the deployer, and returns it if the engine must execute it.
+    fn sort_out(&mut self, unit: UnitId, effect: Effect) -> Option<Effect> {
+        let event = match effect {
+            Effect::Line(line) => Event::Line(line),
+            Effect::Incident(incident) => Event::Incident(*incident),
+            Effect::File(path, change) => Event::Io(Io::File { path, change }),
+            effect => {
+                match &effect {
+                    Effect::Connect { socket, port, .. } => self.on_traffic(unit, *socket, Traffic::Connects(*port)),
+                    Effect::Send(socket, bytes) => self.on_traffic(unit, *socket, Traffic::Sent(Arc::clone(bytes))),
+                    Effect::Close { socket, .. } => self.on_traffic(unit, *socket, Traffic::Closed),
+                    _ => {}
+                }
+                return Some(effect);
+            }
+        };
+        self.events.push_back((unit, event));
+        None
+    }
+
     fn on_packet(&mut self, unit: UnitId, conn: ConnId, packet: &Packet, ctx: &mut Ctx<'_>) {
         let Some(socket) = self.place(unit).sockets.find(ctx.me, conn) else { return };
         match packet {
-            Packet::Data { bytes, .. } => self.commands.push(unit, &Command::Data(socket, bytes)),
+            Packet::Data { bytes, .. } => {
+                self.commands.push(unit, &Command::Data(socket, bytes));
+                self.on_traffic(unit, socket, Traffic::Received(Arc::clone(bytes)));
+            }
             Packet::Window(bytes) => self.commands.push(unit, &Command::Window(socket, *bytes)),
             Packet::Fin => self.commands.push(unit, &Command::Fin(socket)),
             Packet::Reset => {
@@ -200,7 +233,7 @@ impl State {
                     _ => "an exit status above 1",
                 });
             }
-            Effect::Line(_) | Effect::Incident(_) | Effect::LostData => {
+            Effect::Line(_) | Effect::Incident(_) | Effect::File(..) | Effect::LostData => {
                 unreachable!("the engine does not execute {effect:?}")
             }
         }
@@ -227,6 +260,7 @@ impl Running {
         assert!(!place.is_running, "a process starts only while it is down");
         place.is_running = true;
         let program = self.deployer.program(unit);
+        place.is_watched = !program.watched.is_empty();
         self.state.commands.push(unit, &Command::Start { seed: ctx.random.word(), program: &program });
         self.state.events.push_back((unit, Event::Started));
     }
@@ -277,7 +311,9 @@ impl Programs for InJvm {
             }
             In::Accepted { conn, port, peer } => {
                 let socket = state.place(unit).sockets.accept(ctx.me, conn);
-                state.commands.push(unit, &Command::Accepted { socket, port, peer: state.unit_of[&peer] });
+                let peer = state.unit_of[&peer];
+                state.commands.push(unit, &Command::Accepted { socket, port, peer });
+                state.on_traffic(unit, socket, Traffic::Accepted(port, peer));
             }
             In::Opened { conn } => {
                 if let Some(socket) = state.place(unit).sockets.find(ctx.me, conn) {
@@ -314,8 +350,11 @@ impl Programs for InJvm {
         }
 
         // Only an external operation loses more than memory, so the time is known.
-        let reply = running.exchange(None);
-        if reply.effects.iter().any(|(_, effect)| matches!(effect, Effect::LostData)) {
+        let mut has_lost = false;
+        for (unit, effect) in running.exchange(None).effects {
+            has_lost |= matches!(running.state.sort_out(unit, effect), Some(Effect::LostData));
+        }
+        if has_lost {
             running.state.place(unit).lost_data = Some((now, process));
             return true;
         }
@@ -359,15 +398,10 @@ impl Programs for InJvm {
         let state = &mut running.state;
         let mut units = Vec::new();
         for (unit, effect) in effects {
-            match effect {
-                Effect::Line(line) => state.events.push_back((unit, Event::Line(line))),
-                Effect::Incident(incident) => state.events.push_back((unit, Event::Incident(*incident))),
-                effect => {
-                    state.place(unit).effects.push(effect);
-                    if !units.contains(&unit) {
-                        units.push(unit);
-                    }
-                }
+            let Some(effect) = state.sort_out(unit, effect) else { continue };
+            state.place(unit).effects.push(effect);
+            if !units.contains(&unit) {
+                units.push(unit);
             }
         }
         let mut all = Vec::new();

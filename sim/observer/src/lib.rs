@@ -31,6 +31,7 @@ mod zookeeper;
 pub use error::Error;
 /// The messages in which the servers behind a [`describe::Acceptor`] answer.
 pub use kafka_protocol;
+pub use probes::metadata_log;
 pub use session::observe;
 
 /// Runs a future on this thread.

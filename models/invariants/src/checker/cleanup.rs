@@ -8,15 +8,6 @@ use crate::checker::InvariantChecker;
 
 impl InvariantChecker {
     pub(super) fn on_cleanup(&mut self, event: &CleanupEvent, at: Instant, process: ProcessId) {
-        // If the logs are not observed, a consumer reports the gaps that compaction can explain.
-        if let CleanupEvent::Compacted { partition, removed, .. } = event
-            && self.seen.roster.broker(process).is_none()
-            && let Some(index) = self.seen.roster.partition(*partition)
-        {
-            self.records[index].compacted.add_all(removed);
-            self.transactions.on_compacted(*partition, removed);
-        }
-
         let Some((broker, partition)) = self.replica(process, event.partition()) else { return };
         match event {
             CleanupEvent::Keys { values, keys, .. } => self.compact_equal.on_keys(partition, values, keys),

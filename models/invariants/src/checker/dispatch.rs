@@ -566,7 +566,6 @@ impl InvariantChecker {
                 self.one_controller.on_active(process, false, self.seen.views(at, process));
                 if let Some(broker) = broker.filter(|_| *lossy) {
                     self.seen.preconditions.on_unflushed_loss(broker, &self.seen.logs, &self.seen.store, at);
-                    self.seen.preconditions.on_unseen_loss(broker, &self.seen.roster, &self.seen.store, at);
                     self.unclean_exclusion.on_unflushed_loss(broker, self.seen.views(at, process));
                 }
                 if let Some(server) = self.seen.roster.server(process) {

@@ -122,6 +122,7 @@ mod incarnations;
 pub(crate) mod liveness;
 mod migration;
 mod operations;
+pub(crate) mod outside;
 pub(crate) mod permanent;
 pub(crate) mod quorum;
 mod replacement;
@@ -141,13 +142,6 @@ pub fn exclude_mirrored(checker: &mut InvariantChecker, topics: Vec<faultline_ty
 /// record is committed without that follower.
 pub fn tolerate_forgotten_expansions(checker: &mut InvariantChecker) {
     std::sync::Arc::make_mut(&mut checker.seen.roster).tolerates_forgotten_expansions = true;
-}
-
-/// Declares that no replica's log is observed before the end of the run. A crash that loses unflushed data, or an unclean
-/// election, then counts as having lost all that it can, and only the partitions whose leader's log was read are compared
-/// with their acknowledgements.
-pub fn assume_unseen_losses(checker: &mut InvariantChecker) {
-    checker.seen.preconditions.assume_unseen_losses();
 }
 
 /// Declares the topics' placement constraints.

@@ -1,6 +1,5 @@
 //! Dispatch of observations of the KRaft metadata quorum.
 
-use faultline_types::id::ProcessId;
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::kraft::voters::Voters;
 use faultline_types::observation::{Observation, Observed};
@@ -9,7 +8,7 @@ use crate::checker::InvariantChecker;
 use crate::metadata_loss::LostTransactions;
 use crate::views::store::StoreEvent;
 
-/// Declares that the metadata log is not observed. The voters then follow from the `first` ones, from whether the quorum
+/// Declares that the records of voters are not observed. The voters then follow from the `first` ones, from whether the quorum
 /// is dynamic from the start, and from the outcomes of the operator's changes.
 pub fn infer_voters(checker: &mut InvariantChecker, first: Voters, is_dynamic: bool) {
     checker.quorum.infer_voters(first, is_dynamic);
@@ -44,20 +43,6 @@ impl InvariantChecker {
             for batch in &batches.0 {
                 self.on_metadata_committed(batch.base_offset, batch.epoch, &batch.records, observed);
             }
-        }
-    }
-
-    /// Handles a lost disk if the metadata store is not observed. A ZooKeeper server or a static voter then votes without
-    /// its data, so committed metadata may be gone. Records that this costs are still counted as lost.
-    pub(super) fn on_unseen_disk_loss(&mut self, process: ProcessId) {
-        let is_static_voter = self.seen.roster.node(process).is_some() && !self.quorum.is_dynamic();
-        let votes = is_static_voter || self.seen.roster.server(process).is_some();
-        if !votes || !self.seen.preconditions.are_logs_unseen() {
-            return;
-        }
-        self.check_log.on_forgotten(LostTransactions::Kafkas);
-        for partition in 0..self.seen.roster.config.partitions.len() {
-            self.seen.preconditions.on_forgotten(partition);
         }
     }
 

@@ -51,7 +51,7 @@ impl InvariantChecker {
             Observation::Cleanup { event } => self.on_cleanup(event, at, process),
             Observation::WaitsForWallClock { remaining } => self.on_clock_wait(process, *remaining),
             Observation::ReplicaBacklog { partition, backlog } => self.on_backlog(*partition, *backlog, at, process),
-            // If the logs are not observed, a consumer reports the start of a log that has overtaken it.
+            // A real broker does not show that its log start has moved within a segment, so a consumer reports it.
             Observation::LogStart { partition, log_start } if self.seen.roster.broker(observed.process).is_none() => {
                 if let Some(partition) = self.seen.roster.partition(*partition) {
                     self.seen.logs.log_start(partition, *log_start);
@@ -117,9 +117,6 @@ impl InvariantChecker {
         role: ReplicaRole,
     ) {
         let process = self.seen.roster.brokers[broker].1;
-        if role == ReplicaRole::Leader {
-            self.seen.preconditions.on_leader_log(partition);
-        }
         let views = self.seen.views(at, process);
         if role == ReplicaRole::Leader {
             true_hw_monotonic::on_report(partition, broker, value, leader_epoch, views, &mut self.check_log);

@@ -9,13 +9,6 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, ConsistentRead and No
 
 /// Checks a partition's complete history.
 pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
-    if views.preconditions.is_log_unread(partition) {
-        for invariant in [Invariant::AckStable, Invariant::NoGlobalLoss, Invariant::ExactlyOnce] {
-            check_log.not_checked(invariant, "a partition had no leader whose log could be read at the end");
-        }
-        return;
-    }
-
     let committed = views.logs.committed(partition);
     let holders: Vec<_> =
         (0..views.roster.brokers.len()).filter(|broker| views.logs.replica(*broker, partition).leo() > 0).collect();

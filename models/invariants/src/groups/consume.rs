@@ -108,16 +108,6 @@ impl Consume {
         self.shortfalls(subscriptions, views).iter().map(unread).sum()
     }
 
-    /// Returns the end of a partition's committed log. Until an unobserved log is read, its acknowledgements stand in,
-    /// unless it may have lost them.
-    fn committed_end(&self, partition: usize, views: Views<'_>) -> u64 {
-        let is_unread = views.preconditions.are_logs_unseen() && views.preconditions.is_log_unread(partition);
-        if is_unread && views.preconditions.log(partition, u64::MAX).is_none() {
-            return self.acknowledged[partition];
-        }
-        views.logs.committed(partition).true_hw()
-    }
-
     fn shortfalls(&self, subscriptions: &Subscriptions, views: Views<'_>) -> Vec<Shortfall<'_>> {
         let mut all = Vec::new();
         let Some((since, targets)) = &self.targets else { return all };
@@ -128,7 +118,7 @@ impl Consume {
         };
         for (group, read) in self.read.iter().filter(|(group, _)| !is_lost(group)) {
             for (partition, &Progress { end: read_to, next_goal }) in read.iter().enumerate() {
-                let committed = self.committed_end(partition, views);
+                let committed = views.logs.committed(partition).true_hw();
                 let target = targets.get(partition).copied().unwrap_or(0);
                 // A log that has lost records may not grow to its former end again.
                 let target = if views.preconditions.loss(partition).is_some() { target.min(committed) } else { target };

@@ -103,10 +103,9 @@ impl Exclusive {
             }
             // Generations are stored in the offsets topic. If this generation's record may have been lost, its id may
             // be reused.
-            let permit = match offsets_partition {
-                Some(index) => views.preconditions.log(index, known.written_to.saturating_sub(1)),
-                None => views.preconditions.untracked_loss(),
-            };
+            let permit = offsets_partition.and_then(|offsets_partition| {
+                views.preconditions.log(offsets_partition, known.written_to.saturating_sub(1))
+            });
             check_log.record_violation(Invariant::Exclusive, permit, views.at, views.process, || {
                 let what = format!("group {group}: {partition} is assigned to both {owner} and {member}");
                 (what, format!("both in generation {generation}"))

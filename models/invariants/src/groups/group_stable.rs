@@ -165,7 +165,7 @@ impl GroupStable {
         let group = &group_info.group;
         let members = || group_info.members.iter().filter(|process| views.must_read(**process));
         members().next()?;
-        let seen = match views.preconditions.are_logs_unseen() {
+        let seen = match views.roster.is_seen_from_outside {
             true => self.seen_by_members(group_info, views),
             false => self.seen(group).cloned(),
         };

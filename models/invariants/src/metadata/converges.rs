@@ -19,6 +19,8 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyMetadataCon
 
 /// Time that an observer of a real cluster may take to see a change: a few of its polls.
 const SAMPLING_DELAY: Span = Span::from_ms(300);
+/// The same for the probes in whole Kafka's brokers, which ask at least every 2 s.
+const PROBE_DELAY: Span = Span::from_ms(2_300);
 
 /// The state that a broker serves for a partition.
 #[derive(Clone, Copy, Debug)]
@@ -130,12 +132,17 @@ impl Converges {
     pub(crate) fn unmet(&self, views: Views<'_>, unmet: &mut Conditions<'_>) {
         let sight = views.roster.config.sight;
         let is_sampled = !sight.contains(Visibility::REPLICAS) && sight.contains(Visibility::SERVED);
+        let delay = match (views.roster.is_seen_from_outside, is_sampled) {
+            (true, _) => PROBE_DELAY,
+            (false, true) => SAMPLING_DELAY,
+            (false, false) => Span::ZERO,
+        };
         let wanted: Vec<_> = views.roster.brokers.iter().map(|(_, process)| views.roster.wanted(*process)).collect();
         for (index, (served, is_wanted)) in self.served.iter().zip(wanted.iter().cycle()).enumerate() {
             let Some(since) = served.differs_since.filter(|_| *is_wanted) else { continue };
             let partition = index / self.brokers;
             let (id, process) = views.roster.brokers[index % self.brokers];
-            let is_recent = is_sampled && views.at.since(since) < SAMPLING_DELAY;
+            let is_recent = views.at.since(since) < delay;
             if is_recent || !views.store.is_live(partition) {
                 continue;
             }

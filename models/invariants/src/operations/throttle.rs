@@ -52,12 +52,7 @@ fn of_quota(id: BrokerId, side: Throttle, produce: &Produce, views: Views<'_>) -
         let rate = records * batch_bytes * 1_000 / views.at.since(since).as_ms().max(1_000);
         for receiver in replicas.iter().filter(|other| (**other == id) == (side == Throttle::Follower)) {
             let Some(broker) = views.roster.broker_number(*receiver) else { continue };
-            // A replica whose log is not observed may lack every record.
-            let missing = match views.preconditions.are_logs_unseen() {
-                true => records,
-                false => true_hw - views.logs.divergence_offset(broker, partition),
-            };
-            backlog += missing * batch_bytes;
+            backlog += (true_hw - views.logs.divergence_offset(broker, partition)) * batch_bytes;
             write_rate += rate;
             is_waited_for = true;
         }

@@ -49,11 +49,6 @@ impl QuorumInvariants {
         }
     }
 
-    /// Returns whether voters are identified by their disks, and can change (KIP-853).
-    pub(super) fn is_dynamic(&self) -> bool {
-        self.members.can_change()
-    }
-
     /// Notes that the records from `end` on are being replaced.
     pub(super) fn on_forgotten(&mut self, end: u64) {
         self.next = self.next.min(end);

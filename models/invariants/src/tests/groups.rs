@@ -583,19 +583,6 @@ fn assign_twice(after_records: usize) -> (bool, u64) {
 }
 
 #[test]
-fn a_power_loss_may_restart_the_generations_if_the_offsets_topic_is_not_observed() {
-    for is_lossy in [false, true] {
-        let mut h = History::started(CheckerConfig { partitions: checker_config().partitions, ..grouped() });
-        crate::assume_unseen_losses(&mut h.checker);
-        h.assigned(7, MEMBER, 1);
-        h.down(1, is_lossy);
-        h.assigned(7, OTHER, 1);
-        let reports = h.checker.finish(h.now());
-        assert_eq!(matches!(reports[Invariant::Exclusive as usize].outcome, Outcome::Broken(_)), !is_lossy);
-    }
-}
-
-#[test]
 fn a_generation_whose_record_was_lost_is_counted_again() {
     assert_eq!(assign_twice(2), (false, 1), "its record is lost");
     assert_eq!(assign_twice(1), (true, 0), "its record precedes the lost one");

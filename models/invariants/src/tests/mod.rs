@@ -10,6 +10,7 @@ mod metadata;
 mod migration;
 mod mirrors;
 mod operations;
+mod outside;
 mod preconditions;
 mod quorum;
 mod replicas;

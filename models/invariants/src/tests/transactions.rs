@@ -15,7 +15,7 @@ use faultline_types::kafka::transaction::{
 use faultline_types::time::{Instant, Span};
 
 use crate::tests::history::{History, P, checker_config};
-use crate::{CheckerConfig, Invariant, InvariantReport, Outcome, TransactionsInfo, Visibility};
+use crate::{CheckerConfig, Invariant, InvariantReport, Outcome, TransactionsInfo};
 
 const LEADER: u16 = 3;
 const PRODUCER: u16 = 6;
@@ -211,34 +211,6 @@ fn each_invariant_fails_only_on_its_own_violation() {
         assert_eq!(bad(&mut Log::new()).violated(), [*invariant], "case {index}");
         assert_eq!(good(&mut Log::new()).violated(), [], "case {index}");
     }
-}
-
-#[test]
-fn clients_alone_show_aborted_reads_and_duplicate_outputs() {
-    let violated = |outcomes: [Option<transaction::Outcome>; 2], reads_first: bool| {
-        let sight = Visibility::CLIENTS | Visibility::SERVED | Visibility::MEMBERS;
-        let mut log = Log::new();
-        log.history = History::started(CheckerConfig { sight, produce_interval: None, ..checker_config() });
-        crate::assume_unseen_losses(&mut log.history.checker);
-        log.see(CONSUMER, TxnEvent::ReadsCommitted);
-        for outcome in outcomes {
-            log.see(PRODUCER, TxnEvent::Began { id: TransactionalId("id".into()), version: TxnVersion::V1 });
-            let (group, output) = (Group("billing".into()), ValueId(log.end));
-            log.see(PRODUCER, TxnEvent::Transformed { group, partition: P, offset: 7, output });
-            log.history.send_from(PRODUCER, log.end);
-            log.ended(outcome).end += 1;
-        }
-        if reads_first {
-            log.read(0);
-        }
-        log.violated()
-    };
-
-    assert_eq!(violated([Some(Abort), Some(Commit)], false), []);
-    assert_eq!(violated([None, Some(Commit)], false), []);
-    assert_eq!(violated([Some(Abort), Some(Commit)], true), [Invariant::AbortedRead]);
-    assert_eq!(violated([None, Some(Commit)], true), [Invariant::TxnExactlyOnce]);
-    assert_eq!(violated([Some(Commit), Some(Commit)], false), [Invariant::TxnExactlyOnce]);
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! The fate of transactions, for the checks of compaction and of the expiry of offsets.
 
-use faultline_types::id::{Group, TopicPartition};
-use faultline_types::ranges::Ranges;
+use faultline_types::id::Group;
 
 use super::TxnInvariants;
 use crate::check_log::Permit;
@@ -28,10 +27,5 @@ impl TxnInvariants {
     /// Allows a group whose offsets have expired to process its input again.
     pub(crate) fn on_offsets_expired(&mut self, group: &Group) {
         self.exactly_once.on_loss(group, Permit::AtLeastOnce, &self.ledger);
-    }
-
-    /// Records the offsets that a consumer has found compacted, in a log that is not observed.
-    pub(crate) fn on_compacted(&mut self, partition: TopicPartition, removed: &Ranges) {
-        self.exactly_once.on_removed(partition, removed);
     }
 }

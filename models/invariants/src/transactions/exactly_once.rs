@@ -1,18 +1,14 @@
 //! T-EXACTLY-ONCE: in a consume-transform-produce application, no input has two committed outputs, and every input
 //! below the group's committed offset has one.
-//!
-//! If the logs are not observed, an output is committed once its application has been told so, or a `read_committed`
-//! consumer has read it. An output whose fate stays unknown is neither a duplicate nor a loss.
 
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::chunked_set::ChunkedSet;
-use faultline_types::id::{Group, ProcessId, ProducerId, TopicPartition, ValueId};
+use faultline_types::id::{Group, ProducerId, TopicPartition, ValueId};
 use faultline_types::kafka::transaction::Outcome;
 use faultline_types::ranges::Ranges;
 
 use super::ledger::Ledger;
 use super::losses::NEXT;
-use super::scope::unseen_loss;
 use super::{Findings, Scope};
 use crate::check_log::{Invariant, Permit};
 use crate::views::Views;
@@ -45,7 +41,7 @@ impl Progress {
             false => (offset < views.logs.committed(partition).highest()).then_some(Permit::TopicDeletedInTransaction),
         };
         let excused = self.excused.iter().find(|(_, inputs)| inputs.contains(offset)).map(|(permit, _)| *permit);
-        excused.or_else(|| views.roster.incarnations(name).find_map(reused)).or_else(|| unseen_loss(views))
+        excused.or_else(|| views.roster.incarnations(name).find_map(reused))
     }
 }
 
@@ -55,9 +51,6 @@ pub(super) struct ExactlyOnce {
     sources: ChunkedMap<Source, Progress>,
     /// The input of each output that has no fate yet.
     outputs: ChunkedMap<ValueId, (Source, u64)>,
-    are_markers_unseen: bool,
-    /// The outputs of each application's latest transaction. Empty if the markers are observed.
-    latest: ChunkedMap<ProcessId, Vec<ValueId>>,
 }
 
 impl ExactlyOnce {
@@ -71,33 +64,6 @@ impl ExactlyOnce {
             self.sources.entry(source.clone()).or_default().excused.entry(permit).or_default().add(offset, offset + 1);
         }
         self.outputs.insert(output, (source, offset));
-    }
-
-    /// Records that an application has begun a transaction whose markers will not be observed.
-    pub(super) fn on_unseen_begin(&mut self, process: ProcessId) {
-        self.are_markers_unseen = true;
-        self.latest.insert(process, Vec::new());
-    }
-
-    /// Adds an output to the transaction of [`Self::on_unseen_begin`], if there is one.
-    pub(super) fn on_unseen_output(&mut self, process: ProcessId, output: ValueId) {
-        if let Some(outputs) = self.latest.get_mut(&process) {
-            outputs.push(output);
-        }
-    }
-
-    /// Gives those outputs the outcome that their application has been told.
-    pub(super) fn on_unseen_end(&mut self, process: ProcessId, outcome: Outcome, findings: &mut Findings<'_, '_>) {
-        for output in self.latest.remove(&process).unwrap_or_default() {
-            self.on_resolution(output, None, outcome, findings);
-        }
-    }
-
-    /// Records inputs that are no longer in a log that is not observed, and so cannot be read again after an abort.
-    pub(super) fn on_removed(&mut self, partition: TopicPartition, removed: &Ranges) {
-        for (_, progress) in self.sources.iter_mut().filter(|((_, own), _)| *own == partition) {
-            progress.removed.add_all(removed);
-        }
     }
 
     /// Handles an allowed loss by one of a group's producers. It does not excuse the inputs that were lost before.
@@ -123,8 +89,7 @@ impl ExactlyOnce {
         let Some(partition) = views.roster.incarnations(source.1).find(|it| views.store.is_live(*it)) else { return };
         let log = views.logs.committed(partition);
         for input in progress.done.gaps(previous, offset) {
-            let is_expired = views.preconditions.are_logs_unseen() && log.is_below_start(input);
-            if is_expired || log.value(input).is_some_and(|value| log.is_deleted(value, Some(input))) {
+            if log.value(input).is_some_and(|value| log.is_deleted(value, Some(input))) {
                 progress.removed.add(input, input + 1);
             }
         }
@@ -133,7 +98,7 @@ impl ExactlyOnce {
     pub(super) fn on_resolution(
         &mut self,
         output: ValueId,
-        producer: Option<ProducerId>,
+        producer: ProducerId,
         outcome: Outcome,
         findings: &mut Findings<'_, '_>,
     ) {
@@ -147,8 +112,7 @@ impl ExactlyOnce {
             // A position that retention has overtaken is reset to the start of a replica that may have deleted less.
             let mut logs = views.roster.incarnations(source.1).map(|partition| views.logs.committed(partition));
             let expired = logs.any(|log| log.is_below_start(offset)).then_some(Permit::TopicDeletedInTransaction);
-            let of_producer = producer.and_then(|producer| findings.permit(Scope::Producer(producer, NEXT)));
-            progress.permit(source.1, offset, views).or(of_producer).or(expired)
+            progress.permit(source.1, offset, views).or(findings.permit(Scope::Producer(producer, NEXT))).or(expired)
         };
         let scope = Scope::Excused(if is_first { None } else { permit() });
         findings.check(Invariant::TxnExactlyOnce, scope, is_first, |_| {
@@ -165,10 +129,7 @@ impl ExactlyOnce {
     fn lost(&self, ledger: &Ledger) -> ChunkedMap<Source, Vec<u64>> {
         let undecided =
             ledger.partitions().flat_map(|partition| ledger.undecided(partition)).flat_map(|it| &*it.values);
-        let waiting: ChunkedSet<_> = match self.are_markers_unseen {
-            true => self.outputs.values().collect(),
-            false => undecided.filter_map(|output| self.outputs.get(output)).collect(),
-        };
+        let waiting: ChunkedSet<_> = undecided.filter_map(|output| self.outputs.get(output)).collect();
         let of_source = |(source, Progress { polled, done, removed, committed, .. }): (&Source, &Progress)| {
             let end = committed.map_or(0, |(end, _)| end);
             let is_lost = |offset: &u64| {

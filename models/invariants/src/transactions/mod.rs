@@ -160,9 +160,6 @@ impl TxnInvariants {
             TxnEvent::Began { id, version } => {
                 self.ids.insert(views.process, Some(id.clone()));
                 self.history.begin(id.clone(), *version, views);
-                if views.preconditions.are_logs_unseen() {
-                    self.exactly_once.on_unseen_begin(views.process);
-                }
             }
             TxnEvent::Returned { .. } => _ = self.ids.entry(views.process).or_default(),
             TxnEvent::Ended { outcome, .. } => {
@@ -170,15 +167,11 @@ impl TxnInvariants {
                 let txn = self.history.get(index);
                 let findings = findings!(self, views, check_log);
                 isolation::check_result(txn, findings);
-                if let Some(outcome) = outcome {
-                    self.exactly_once.on_unseen_end(views.process, *outcome, findings);
-                }
                 txn.resolution
                     .into_iter()
                     .for_each(|(outcome, place)| atomicity::check_outcome(txn, outcome, place, findings));
             }
             TxnEvent::Transformed { group, partition, offset, output } => {
-                self.exactly_once.on_unseen_output(views.process, *output);
                 let txn = self.history.open().find(|txn| txn.process == views.process);
                 let loss = self
                     .id_of(views.process)
@@ -249,17 +242,12 @@ impl TxnInvariants {
         if let Some(group) = group.filter(transforms) {
             self.exactly_once.on_poll((group.clone(), views.roster.name(partition)), read.base_offset, read.end());
         }
-        // If the logs are not observed, only the applications show that there are transactions.
-        let has_transactions = !self.ledger.is_empty() || self.history.next_index() > 0;
-        if !has_transactions || !self.isolated.contains(&views.process) {
+        if self.ledger.is_empty() || !self.isolated.contains(&views.process) {
             return;
         }
         for (offset, value) in (read.base_offset..).zip(read.values) {
             let findings = findings!(self, views, check_log);
             isolation::on_read(*value, (partition, offset), &self.history, findings);
-            if views.preconditions.are_logs_unseen() {
-                self.exactly_once.on_resolution(*value, None, Outcome::Commit, findings);
-            }
             if let Some(index) = self.history.index_of(*value).filter(|index| self.history.get(*index).read.is_none()) {
                 self.history.get_mut(index).read = Some((views.process, (partition, offset)));
                 isolation::check_result(self.history.get(index), findings);
@@ -340,9 +328,7 @@ impl TxnInvariants {
             if let Some(index) = txn.filter(|_| batch.content.is_none()) {
                 atomicity::on_resolution(self.history.get_mut(index), outcome, (place.0, batch.base_offset), findings);
             }
-            for value in batch.values.iter() {
-                self.exactly_once.on_resolution(*value, Some(producer), outcome, findings);
-            }
+            batch.values.iter().for_each(|value| self.exactly_once.on_resolution(*value, producer, outcome, findings));
             for record in batch.content.iter().flat_map(|content| content.iter()).filter(|_| outcome == Outcome::Commit)
             {
                 if let CoordinatorRecord::Offset { group, partition, position } = record {

@@ -23,16 +23,6 @@ pub(super) fn permit(
 ) -> Option<Permit> {
     let lost = losses.covering(id, txn).next().map(|(_, permit)| permit);
     lost.or_else(|| ledger.partitions_of(id).find_map(|partition| views.preconditions.states(partition)))
-        .or_else(|| unseen_loss(views))
-}
-
-/// Returns the reason, if any, that allows a loss in some partition whose log is not observed. Nothing then shows which
-/// transactions have lost records, markers or offsets with it.
-pub(super) fn unseen_loss(views: Views<'_>) -> Option<Permit> {
-    if !views.preconditions.are_logs_unseen() {
-        return None;
-    }
-    (0..views.roster.config.partitions.len()).find_map(|partition| views.preconditions.log(partition, u64::MAX))
 }
 
 impl TxnInvariants {

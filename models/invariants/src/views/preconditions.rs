@@ -24,10 +24,6 @@ pub(crate) struct Preconditions {
     /// Time for which a controller may still act on a configuration that has been replaced.
     config_lag: Span,
     checks_broker_epochs: bool,
-    /// See [`crate::assume_unseen_losses`].
-    assumes_losses: bool,
-    /// Whether a broker whose logs are not observed has lost unflushed data.
-    has_unseen_loss: bool,
     /// By partition index, then by broker index.
     windows: Vec<Option<LossPeriod>>,
     open: usize,
@@ -68,8 +64,6 @@ struct Partition {
     reset_to: u64,
     /// Whether it has a replica on a broker as which two processes have acted.
     has_duplicate_broker: bool,
-    /// Whether a leader has reported its log.
-    has_leader_log: bool,
     /// The highest end offset of any leader's log.
     reach: u64,
     /// The reason for its latest allowed loss of committed records.
@@ -131,33 +125,12 @@ impl Preconditions {
         Self {
             min_isr: (0..partitions).map(|partition| roster.config.min_isr_of(partition) as usize).collect(),
             checks_broker_epochs: roster.config.checks_broker_epochs(),
-            assumes_losses: false,
-            has_unseen_loss: false,
             brokers: roster.brokers.len(),
             config_lag: roster.config.session_timeout * 2,
             windows: vec![None; roster.brokers.len() * partitions],
             open: 0,
             partitions: vec![Partition { unclean_until, ..Partition::default() }; partitions],
         }
-    }
-
-    pub(crate) fn assume_unseen_losses(&mut self) {
-        self.assumes_losses = true;
-    }
-
-    /// Returns whether the logs are observed only at the end of the run.
-    pub(crate) fn are_logs_unseen(&self) -> bool {
-        self.assumes_losses
-    }
-
-    /// Records that a leader has reported its high watermark, and so its log.
-    pub(crate) fn on_leader_log(&mut self, partition: usize) {
-        self.partitions[partition].has_leader_log = true;
-    }
-
-    /// Returns whether a partition's log is unknown, so that the absence of a record from it means nothing.
-    pub(crate) fn is_log_unread(&self, partition: usize) -> bool {
-        self.assumes_losses && !self.partitions[partition].has_leader_log
     }
 
     /// Adds a partition, which needs a call of [`Self::configure`].
@@ -266,10 +239,6 @@ impl Preconditions {
     /// Records that a partition has one leader and one log again. A restart that cost no committed record allows
     /// nothing from now on.
     pub(crate) fn on_converged(&mut self, partition: usize) {
-        // The final logs do not show what a restart has cost.
-        if self.assumes_losses {
-            return;
-        }
         let periods = &self.windows[partition * self.brokers..];
         let Partition { reach, unclean, hazards, displaced_from, .. } = &mut self.partitions[partition];
         *displaced_from = None;
@@ -315,50 +284,6 @@ impl Preconditions {
         }
     }
 
-    /// Like [`Self::on_unflushed_loss`], if the broker's logs are not observed. Each replica that could be elected counts
-    /// as empty until it is in sync again.
-    pub(crate) fn on_unseen_loss(&mut self, broker: usize, roster: &Roster, store: &StoreView, at: Instant) {
-        if !self.assumes_losses {
-            return;
-        }
-        self.has_unseen_loss = true;
-        for partition in 0..self.partitions.len() {
-            let Some(state) = store.partition(partition) else { continue };
-            // Below the minimum, a replica outside the ISR may be an eligible leader replica.
-            let below_min = state.isr.len() < self.min_isr[partition];
-            if !below_min && !state.isr.contains(&roster.brokers[broker].0) {
-                continue;
-            }
-
-            let index = self.index(broker, partition);
-            self.open += usize::from(self.windows[index].is_none());
-            let window = self.windows[index].get_or_insert_default();
-            window.below_min |= below_min;
-            window.lost_from = Some(0);
-            self.refresh(partition, at);
-        }
-    }
-
-    /// Returns the reason, if any, that allows a loss in an internal topic of which not even the ISRs are observed.
-    pub(crate) fn untracked_loss(&self) -> Option<Permit> {
-        if !self.assumes_losses {
-            return None;
-        }
-        let elsewhere = (0..self.partitions.len()).find_map(|partition| self.log(partition, u64::MAX));
-        elsewhere.or(self.has_unseen_loss.then_some(Permit::LossyRestarts))
-    }
-
-    /// Closes the periods of [`Self::on_unseen_loss`] whose replica has joined the ISR, or leads an ISR that has grown.
-    fn close_unseen_losses(&mut self, partition: usize, before: &LeaderAndIsr, now: &LeaderAndIsr, roster: &Roster) {
-        for (broker, (id, _)) in roster.brokers.iter().enumerate() {
-            let is_leader = now.leader == Some(*id);
-            let has_joined = !is_leader && now.isr.contains(id) && !before.isr.contains(id);
-            if has_joined || is_leader && before.leader == now.leader && now.isr.len() > before.isr.len() {
-                self.on_replica_removed(broker, partition);
-            }
-        }
-    }
-
     /// A restarted replica's log ends at `after`; `before` was its LEO when it went down.
     pub(crate) fn on_loaded(&mut self, broker: usize, partition: usize, before: u64, after: u64, at: Instant) {
         let index = self.index(broker, partition);
@@ -382,10 +307,7 @@ impl Preconditions {
         now: &LeaderAndIsr,
         at: Instant,
     ) {
-        // Sampling may have missed that the ISR had shrunk to the old leader.
-        let is_suspect =
-            |before: &LeaderAndIsr| now.leader != before.leader && now.leader.is_some() && now.isr.len() == 1;
-        if (is_unclean(before, reserve, now) || self.assumes_losses && before.is_some_and(is_suspect))
+        if is_unclean(before, reserve, now)
             && let Some(permit) = self.election(partition, at)
         {
             let epoch = now.leader_epoch;
@@ -406,10 +328,6 @@ impl Preconditions {
         self.on_election(partition, before, reserve, now, at);
         if self.open == 0 {
             return;
-        }
-        if let Some(before) = before.filter(|_| self.assumes_losses) {
-            self.refresh(partition, at);
-            self.close_unseen_losses(partition, before, now, roster);
         }
         for broker in 0..roster.brokers.len() {
             let index = self.index(broker, partition);
@@ -517,8 +435,7 @@ impl Preconditions {
         let offset = offset.unwrap_or(u64::MAX);
         let allows_loss_of = |unclean: &&Unclean| match acked_in {
             Some(epoch) => unclean.allows_loss_of(epoch, offset),
-            // The deposed leader may go on acknowledging.
-            None => unclean.at >= acked_at || self.assumes_losses,
+            None => unclean.at >= acked_at,
         };
         if let Some(election) = unclean.iter().find(allows_loss_of) {
             return Some(election.permit);

@@ -3,7 +3,6 @@
 use faultline_types::id::{ProcessId, ValueId};
 use faultline_types::kafka::config::Acks;
 use faultline_types::packed::Row;
-use faultline_types::ranges::Ranges;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 use smallvec::SmallVec;
@@ -212,8 +211,6 @@ pub(crate) struct Records {
     acked_to: u64,
     /// The latest end offset reported to a consumer, and when.
     pub(crate) end: Option<(u64, Instant)>,
-    /// The offsets that consumers found compacted. Empty if the logs are observed.
-    pub(crate) compacted: Ranges,
     readers: SmallVec<[Reader; 3]>,
 }
 
@@ -326,11 +323,8 @@ impl Records {
         *reader = Reader { furthest: reader.furthest, ..Reader::new(consumer) };
     }
 
-    /// Returns whether every consumer with a known start position skipped this offset, or one found it compacted.
+    /// Returns whether every consumer with a known start position skipped this offset.
     pub(crate) fn is_skipped(&self, offset: u64) -> bool {
-        if self.compacted.contains(offset) {
-            return true;
-        }
         let mut reported_skips = self.readers.iter().filter_map(|reader| reader.skipped.as_ref()).peekable();
         reported_skips.peek().is_some()
             && reported_skips.all(|spans| spans.iter().any(|(from, to)| (*from..*to).contains(&offset)))

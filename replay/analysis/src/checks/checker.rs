@@ -230,7 +230,7 @@ impl RunChecker {
         config.zookeeper_probe &= !is_whole;
         let mut checker = InvariantChecker::new(config);
         if is_whole {
-            faultline_invariants::assume_unseen_losses(&mut checker);
+            faultline_invariants::observe_from_outside(&mut checker);
             super::partial::infer_voters(&mut checker, scenario);
         }
         faultline_invariants::set_preset(&mut checker, faultline_scenario::start::preset(scenario));
@@ -345,6 +345,9 @@ impl RunChecker {
             let server = &self.checker.facts().names[seen.process.0 as usize];
             self.exception.get_or_insert_with(|| exception::store(server, seen.at, trace));
             return;
+        }
+        if let Some(source) = super::partial::unreadable_source(&seen.what) {
+            return faultline_invariants::on_unreadable(&mut self.checker, source);
         }
         if let Some((guests, _)) = &mut self.guests {
             guests.observe(seen);

@@ -1,26 +1,42 @@
 //! Adapts the checks to partial observations, such as those of real hosts or of whole Kafka.
 
-use faultline_invariants::{Family, Invariant, InvariantChecker, InvariantReport, Outcome, Visibility};
+use faultline_invariants::{Family, Invariant, InvariantChecker, InvariantReport, Outcome, Source, Visibility};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::expect::{Expect, Gauge, Measure, Severity, Total};
 use faultline_scenario::extras::whole_kafka;
 use faultline_scenario::schedule::Schedule;
+use faultline_types::guest::Report;
+use faultline_types::id::TopicPartition;
 use faultline_types::kafka::kraft::voters::{Directory, Voters};
+use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
 use super::checker::CheckResults;
 use super::expectations::Met;
 use super::mirrors::MirrorRunChecker;
 
-/// The observations of a run on whole Kafka.
-pub const WHOLE_KAFKA: Visibility = Visibility::CLIENTS
-    .union(Visibility::PROCESSES)
-    .union(Visibility::SERVED)
-    .union(Visibility::BROKERS)
-    .union(Visibility::ROLES)
-    .union(Visibility::MEMBERS)
-    .union(Visibility::FINAL_LOGS);
+/// The observations of a run on whole Kafka, apart from those that `observe_from_outside` excludes.
+pub const WHOLE_KAFKA: Visibility = Visibility::all().difference(Visibility::WORKERS);
+
+/// Returns the observation that a part of the servers' files or traffic is in an unknown format. The released
+/// observations have no variant for that.
+pub fn unreadable(source: Source) -> Observation {
+    Observation::Guest { report: Box::new(Report::Count { name: source.reason().into() }) }
+}
+
+/// Returns the source in an observation from [`unreadable`].
+pub(super) fn unreadable_source(what: &Observation) -> Option<Source> {
+    let Observation::Guest { report } = what else { return None };
+    let Report::Count { name } = &**report else { return None };
+    Source::ALL.into_iter().find(|source| source.reason() == &**name)
+}
+
+/// Returns the partitions whose replicas the invariants of the current cluster check.
+pub fn checked_partitions(scenario: &Scenario, deployment: &Deployment) -> Vec<TopicPartition> {
+    let config = super::checker::checker_config(scenario, deployment, Instant::ZERO);
+    config.partitions.iter().map(|info| info.partition).collect()
+}
 
 /// Returns the checkers of all mirrors, for a run that does not show the events inside their workers.
 pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Vec<MirrorRunChecker> {
@@ -32,8 +48,8 @@ pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Inst
     checkers.collect()
 }
 
-/// Returns whether a run on whole Kafka may have lost records that its final logs do not show as lost. A partition's log
-/// was not read, or clients missed a record that it has, as when Kafka has aborted a committed transaction.
+/// Returns whether a run on whole Kafka may have lost records that its logs do not show as lost. They could not be
+/// read, or clients missed a record that it has, as when Kafka has aborted a committed transaction.
 pub fn may_hide_loss(scenario: &Scenario, results: &CheckResults) -> bool {
     let hides = |report: &InvariantReport| {
         matches!(
@@ -44,7 +60,7 @@ pub fn may_hide_loss(scenario: &Scenario, results: &CheckResults) -> bool {
     whole_kafka(&scenario.cluster.kafka).is_some() && results.reports.iter().any(hides)
 }
 
-/// Makes a checker infer the voters of the current cluster's metadata quorum, whose log is not observed.
+/// Makes a checker infer the voters of the current cluster's metadata quorum from the operator's changes.
 pub(super) fn infer_voters(checker: &mut InvariantChecker, scenario: &Scenario) {
     let Some(quorum) = scenario.cluster.kafka.kraft_quorum() else { return };
     let first = match &quorum.initial {
@@ -84,10 +100,9 @@ impl Corrections {
 
     fn is_observed(&self, measure: Measure) -> bool {
         match measure {
-            // The engine knows what a crash has lost.
-            Measure::Total(Total::LossyRestarts) if self.is_whole => true,
-            // Metadata responses do not tell an expired session from a controlled shutdown.
-            Measure::Total(Total::SessionsExpired) | Measure::Gauge(Gauge::Metric(_)) if self.is_whole => false,
+            Measure::Total(Total::GroupRebalances | Total::MembersExpired) | Measure::Gauge(Gauge::Metric(_)) => {
+                !self.is_whole && self.visibility.intersects(sources(measure))
+            }
             _ => self.visibility.intersects(sources(measure)),
         }
     }

@@ -42,12 +42,6 @@ impl Commitment {
         }
     }
 
-    /// Records that a consumer has read up to `end`. It gets only committed records.
-    pub(super) fn on_read(&mut self, partition: TopicPartition, end: u64) {
-        let known = self.partitions.get_or_default(partition);
-        known.high_watermark = known.high_watermark.max(end);
-    }
-
     pub(super) fn on_leader(&mut self, partition: TopicPartition, epoch: i32, log_end: u64) {
         let known = self.partitions.get_or_default(partition);
         known.epoch = epoch;

@@ -136,9 +136,6 @@ impl LossCauses {
                 self.has_seen_acknowledgements = true;
                 self.commitment.on_acknowledged(*partition, *acks, seen.at, state);
             }
-            Observation::Poll { partition, base_offset, values, .. } if state.is_whole => {
-                self.commitment.on_read(*partition, base_offset + values.len() as u64);
-            }
             _ if state.operations.metadata.is_obsolete(seen) => {}
             Observation::LeaderBegin { partition, leader_epoch, leo } => {
                 let committed = self.commitment.high_watermark(*partition);
@@ -209,15 +206,9 @@ impl LossCauses {
             // A leader from outside the ISR can have other records at the same offsets.
             let election = later.clone().find(|it| !has_survived(it)).or_else(|| later.find(|it| !it.was_in_isr));
             let election = election.or_else(|| {
-                let suspect = self.suspect.get(&partition)?;
-                let mut later = suspect.iter().filter(|election| election.at >= record.at);
-                // An in-sync replica with all its data has every committed record, so prefer any other new leader.
-                let explains = |it: &&Election| !it.was_in_isr || it.crash.is_some_and(|(at, _)| at >= record.at);
-                let was_committed = later.clone().next().is_some_and(|next| is_below(next.committed));
-                let is_replicated = record.acks == Acks::All || was_committed;
-                let likeliest = later.clone().find(explains).filter(|_| state.is_whole && is_replicated);
                 // A deposed leader may have acknowledged the record after the last election.
-                likeliest.or_else(|| later.next()).or(suspect.last())
+                let suspect = self.suspect.get(&partition)?;
+                suspect.iter().find(|election| election.at >= record.at).or(suspect.last())
             });
             let committed = election.map_or_else(|| self.commitment.high_watermark(partition), |it| it.committed);
             let meets_acks_all = is_below(committed) && !self.commitment.was_below_min_isr(partition, record.at);

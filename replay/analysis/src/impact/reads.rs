@@ -343,13 +343,9 @@ impl Reads {
             TxnEvent::ReadsCommitted => _ = self.isolated.insert(seen.process, usual_lag(state)),
             TxnEvent::Logged { partition, .. } => self.logs.get_or_default(*partition).is_transactional = true,
             // Markers and aborted records are passed, but are neither late nor missed. Compacted records can be late.
-            TxnEvent::Skipped { partition, base_offset, values, replica }
+            TxnEvent::Skipped { partition, base_offset, values, .. }
                 if !state.operations.metadata.is_deleted(partition.topic) =>
             {
-                // A real consumer does not know its replica, and no leader reports the markers that it passes.
-                if replica.0 < 0 {
-                    self.logs.get_or_default(*partition).is_transactional = true;
-                }
                 self.advance(seen, *partition, *base_offset, &[], state);
                 self.pass_gap(seen, *partition, base_offset + values.len() as u64);
                 let cursor = self.consumers.get(&seen.process).and_then(|it| self.cursors.get_mut((*it, *partition)));

@@ -4,7 +4,7 @@ use bytes::{BufMut, Bytes, BytesMut};
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::protocol::{ProducerMark, RecordBatch};
 
-use super::batch::{ATTRIBUTES_AT, CODEC_MASK, CONTROL, LEADER_EPOCH_AT, decompress};
+use super::batch::{ATTRIBUTES_AT, CODEC_MASK, CONTROL, LEADER_EPOCH_AT, TRANSACTIONAL, decompress};
 use super::reader::Reader;
 
 /// A batch of format 2 in a log.
@@ -24,6 +24,8 @@ pub struct LogBatch<'a> {
     pub timestamp_ms: i64,
     /// Its size in bytes.
     pub size: usize,
+    /// The producer's id and epoch, if the batch is part of a transaction or ends one.
+    pub transaction: Option<(ProducerId, u16)>,
     attributes: i16,
     count: i32,
     records: &'a [u8],
@@ -54,7 +56,9 @@ impl<'a> LogBatch<'a> {
         let last_delta = rest.int()?;
         let _first = rest.long()?;
         let timestamp_ms = rest.long()?;
-        let producer = match (rest.long()?, rest.short()?, rest.int()?) {
+        let (id, epoch) = (rest.long()?, rest.short()?);
+        let transaction = (attributes & TRANSACTIONAL != 0).then_some((ProducerId(id as u64), epoch as u16));
+        let producer = match (id, epoch, rest.int()?) {
             (id @ 0.., epoch @ 0.., sequence @ 0..) => {
                 Some(ProducerMark { id: ProducerId(id as u64), epoch: epoch as u16, base_sequence: sequence as u32 })
             }
@@ -72,6 +76,7 @@ impl<'a> LogBatch<'a> {
             producer,
             timestamp_ms,
             size,
+            transaction,
             attributes,
             count,
             records,
@@ -91,17 +96,23 @@ impl<'a> LogBatch<'a> {
 
     /// Like [`Self::map_records`], with the key, the value and the value of each header.
     pub fn map_fields<T>(&self, mut map: impl FnMut(&[&[u8]]) -> Option<T>) -> Option<Vec<T>> {
+        self.map_with_offsets(|_, fields| map(fields))
+    }
+
+    /// Like [`Self::map_fields`], with the offset of each record. Compaction leaves gaps between them.
+    pub fn map_with_offsets<T>(&self, mut map: impl FnMut(u64, &[&[u8]]) -> Option<T>) -> Option<Vec<T>> {
         let plain = decompress(self.attributes & CODEC_MASK, self.records)?;
         let mut rest = Reader(&plain);
         let next = |_| {
             let mut record = Reader(sized(&mut rest)?);
-            let _header = (record.take(1)?, record.signed_varint()?, record.signed_varint()?);
+            let _attributes_and_time = (record.take(1)?, record.signed_varint()?);
+            let offset = self.base_offset.checked_add_signed(record.signed_varint()?)?;
             let mut fields = vec![sized(&mut record)?, sized(&mut record)?];
             for _ in 0..record.signed_varint()? {
                 let _name = sized(&mut record)?;
                 fields.push(sized(&mut record)?);
             }
-            map(&fields)
+            map(offset, &fields)
         };
         (0..self.count).map(next).collect()
     }

@@ -19,6 +19,7 @@ use super::incidents::Incidents;
 use super::layout::Layout;
 use super::mirrors::{self, Mirrors};
 use super::servers::Servers;
+use super::tap::Tap;
 
 /// The programs of one kind, in all clusters. The process of a combined node is its broker, except in `status`.
 pub(super) trait Part {
@@ -42,13 +43,14 @@ pub(super) struct Context<'a> {
     pub(super) now: Instant,
     pub(super) phase: Phase,
     pub(super) out: &'a mut Output,
-    pub(super) history: &'a mut History,
+    pub(super) tap: &'a mut Tap,
+    history: &'a mut History,
 }
 
 impl Context<'_> {
     /// Adds an entry to the history, and so reports the observations that follow from it.
     pub(super) fn record(&mut self, process: &Process, saw: Saw) {
-        self.history.record(process, saw, self.now, self.out);
+        self.history.record(process, saw, self.now, self.tap, self.out);
     }
 
     /// Sends a line to the `Console.take` of a process, unless that is down.
@@ -63,6 +65,7 @@ pub(super) struct KafkaDeployer {
     layout: Arc<Layout>,
     phase: Phase,
     history: History,
+    tap: Tap,
     incidents: Incidents,
     parts: Parts,
 }
@@ -114,7 +117,8 @@ impl KafkaDeployer {
             mirrors: Mirrors::new(&layout),
         };
         let incidents = Incidents::default();
-        Self { phase: Phase::WarmUp, history: History::new(&layout), incidents, parts, layout: Arc::new(layout) }
+        let (history, tap) = (History::new(&layout), Tap::new(&layout));
+        Self { phase: Phase::WarmUp, history, tap, incidents, parts, layout: Arc::new(layout) }
     }
 }
 
@@ -134,7 +138,13 @@ impl Deployer for KafkaDeployer {
         let layout = &*self.layout;
         let unit = &layout.units[usize::from(unit.0)];
         let process = layout.process(unit.process);
+        self.tap.advance(now, self.phase == Phase::WarmUp);
+        if Parts::is_server(process) {
+            self.tap.handle(process, &event, layout);
+            self.tap.flush(out);
+        }
         match event {
+            Event::Io(_) => return Ok(()),
             Event::Incident(incident) => {
                 self.incidents.report(process, Parts::is_server(process), incident, out);
                 return Ok(());
@@ -150,7 +160,8 @@ impl Deployer for KafkaDeployer {
             _ => {}
         }
 
-        let mut context = Context { layout, now, phase: self.phase, out, history: &mut self.history };
+        let mut context =
+            Context { layout, now, phase: self.phase, out, tap: &mut self.tap, history: &mut self.history };
         if let Some(saw) = life_cycle(&event) {
             for id in unit.joined.map(|(controller, _)| controller).into_iter().chain([unit.process]) {
                 context.record(layout.process(id), saw.clone());
@@ -167,12 +178,14 @@ impl Deployer for KafkaDeployer {
         if self.parts.admins.is_set_up(process.id) {
             self.parts.clients.on_topics_created(process.cluster, &mut context);
         }
+        self.tap.flush(out);
         result.with_context(|| format!("{} at {now}", process.name))
     }
 
     fn enter_phase(&mut self, phase: Phase, now: Instant, out: &mut Output) {
         self.phase = phase;
-        let mut context = Context { layout: &self.layout, now, phase, out, history: &mut self.history };
+        let mut context =
+            Context { layout: &self.layout, now, phase, out, tap: &mut self.tap, history: &mut self.history };
         for part in self.parts.all_mut() {
             part.enter_phase(phase, &mut context);
         }
@@ -195,6 +208,6 @@ fn life_cycle(event: &Event) -> Option<Saw> {
         Event::Ended { status: Some(status) } => Some(Saw::Exited { why: format!("exit status {status}") }),
         Event::Paused => Some(Saw::Paused),
         Event::Resumed => Some(Saw::Resumed),
-        Event::Line(_) | Event::Signal(_) | Event::Order(_) | Event::Erased | Event::Incident(_) => None,
+        Event::Line(_) | Event::Signal(_) | Event::Order(_) | Event::Erased | Event::Incident(_) | Event::Io(_) => None,
     }
 }

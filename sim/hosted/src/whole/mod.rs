@@ -1,7 +1,7 @@
 //! Deploys a scenario as Kafka's own servers, tools and clients, which `faultline-jvm` runs.
 //!
-//! This module and the Java programs in `deployer` know Kafka's main classes, properties, gauges and public clients, and
-//! none of its internals.
+//! This module and the Java programs in `deployer` know Kafka's main classes, properties, gauges, public clients, files
+//! and wire protocol, and none of its internals.
 
 mod admin;
 mod clients;
@@ -11,6 +11,7 @@ mod incidents;
 mod layout;
 mod mirrors;
 mod servers;
+mod tap;
 
 use std::sync::Arc;
 

@@ -26,8 +26,8 @@ const NO_LEADER_CHANGE: i32 = -2;
 const UUID_BYTES: usize = 16;
 
 /// The state of the run's topics, to which each change applies.
-#[derive(Debug, Default)]
-pub(super) struct MetadataLog {
+#[derive(Clone, Debug, Default)]
+pub struct MetadataLog {
     topics: BTreeMap<Vec<u8>, Topic>,
     partitions: BTreeMap<TopicPartition, PartitionState>,
 }
@@ -47,7 +47,12 @@ impl MetadataLog {
         Some(records?.into_iter().flatten().collect())
     }
 
-    fn record(&mut self, mut it: Reader<'_>, own: impl Fn(&str) -> Option<Topic>) -> Option<Option<MetadataRecord>> {
+    /// Applies one data record. Returns `None` if it is malformed, and `Some(None)` if it is not relevant.
+    pub fn record(
+        &mut self,
+        mut it: Reader<'_>,
+        own: impl Fn(&str) -> Option<Topic>,
+    ) -> Option<Option<MetadataRecord>> {
         let _frame = it.length_varint()?;
         let kind = it.length_varint()?;
         let version = it.length_varint()?;

@@ -2,7 +2,7 @@
 
 pub(crate) mod broker;
 pub(crate) mod controller;
-mod metadata_log;
+pub mod metadata_log;
 pub(crate) mod zookeeper;
 
 use std::time::Duration;

@@ -78,8 +78,6 @@ pub struct Run {
     next_phase_check: Instant,
     /// The smallest backlog of the consumers in the final read.
     least_unread: u64,
-    /// Whether whole Kafka's brokers have been asked for their final logs.
-    has_asked_for_logs: bool,
     /// Time of the next checkpoint.
     next_checkpoint: Instant,
     /// Whether every event due by now has run. False between two events of the same instant.
@@ -232,7 +230,6 @@ impl Run {
             first_end: None,
             meter: Meter::default(),
             least_unread: u64::MAX,
-            has_asked_for_logs: false,
         }
     }
 
@@ -528,7 +525,6 @@ impl Run {
                 Phase::Quiet if self.clusters.is_settled(self.now()) && !self.awaits_load() => {
                     self.begin_final_read(watcher);
                 }
-                Phase::LastRead { .. } if self.has_asked_for_logs => self.end(),
                 // A stuck client may show only when its session expires. It gets the rest of the recovery time.
                 Phase::LastRead { .. } if self.clusters.have_relapsed(self.now()) || self.awaits_load() => {
                     self.phase = Phase::LastRead { deadline: self.now() + FINAL_READ_TIMEOUT };
@@ -540,11 +536,7 @@ impl Run {
                         || self.has_read_all()
                             && !self.clusters.waits_since(deadline - FINAL_READ_TIMEOUT, self.now()) =>
                 {
-                    if crate::whole::is_whole(&self.scenario) {
-                        self.ask_for_logs();
-                    } else {
-                        self.end();
-                    }
+                    self.end();
                 }
                 Phase::Quiet | Phase::LastRead { .. } => self.next_phase_check = self.now() + CHECKPOINT_INTERVAL,
                 Phase::Over { .. } => {}
@@ -557,21 +549,6 @@ impl Run {
     fn end(&mut self) {
         self.sim.end();
         self.phase = Phase::Over { early: false };
-    }
-
-    /// Asks whole Kafka's brokers for the logs that a model reports as it writes them. A broker that a permanent fault
-    /// has stopped is left out, since its records no longer count.
-    fn ask_for_logs(&mut self) {
-        for process in &self.deployment.processes {
-            let is_broker = matches!(process.kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. });
-            let is_gone =
-                !self.sim.is_up(process.id) && self.clusters.of(process.cluster).run_checker.is_lost(process.id);
-            if is_broker && !is_gone {
-                crate::whole::order(&self.sim, process.id, crate::whole::Order::ReadLogs);
-            }
-        }
-        self.has_asked_for_logs = true;
-        self.next_phase_check = self.now() + CHECKPOINT_INTERVAL;
     }
 
     fn awaits_copy(&self) -> bool {

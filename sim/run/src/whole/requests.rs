@@ -30,8 +30,6 @@ pub enum Order {
     DeleteRecords(Vec<TopicPartition>, Option<u64>),
     /// Makes the admin client change the metadata quorum, and report the outcome as an observation of this controller.
     ChangeQuorum(QuorumChange, ProcessId),
-    /// Makes a broker report its replicas' logs, which ends the history.
-    ReadLogs,
     /// Sets whether a client's bootstrap DNS name resolves to another cluster.
     Redirect(bool),
     /// Gives a server the properties of this cluster from its next start on.

@@ -111,9 +111,7 @@ impl Situation<'_> {
     pub(super) fn of_partition(&self, txn: &Txn, partition: TopicPartition) -> Blocker {
         let is_open = |state| matches!(state, TxnState::Ongoing | TxnState::Prepare(_));
         let record = self.ledger.state(&txn.id).filter(|it| is_open(it.state) && it.partitions.contains(&partition));
-        // The coordinators of whole Kafka are not observed, and a hold is inferred only for an open transaction.
-        let assumed = self.state.is_whole.then_some(TxnState::Ongoing);
-        match record.map(|record| record.state).or(assumed) {
+        match record.map(|record| record.state) {
             None => match self.leader_blocked(partition) {
                 // The marker may be in the log, above a high watermark that cannot advance.
                 Some(reason) if txn.decision.is_some() => Blocker::Write(partition, reason),

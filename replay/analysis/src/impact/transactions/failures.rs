@@ -43,8 +43,6 @@ pub(super) fn results(
         let (count, has_failed) = match (outcome, error, ended_by) {
             (Some(Outcome::Commit), ..) | (None, None, Some(Ending::Commit)) => (&mut counts.committed, false),
             (None, Some(_), _) => (&mut counts.unknown, true),
-            // The decisions of whole Kafka's coordinators are not observed.
-            (None, None, None) if state.is_whole && txn.end.is_some() => (&mut counts.unknown, false),
             (None, None, None) => (&mut counts.open, false),
             (_, None, _) if !is_forced => (&mut counts.aborted_on_purpose, false),
             _ => (&mut counts.aborted, true),

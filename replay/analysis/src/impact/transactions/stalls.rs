@@ -1,11 +1,7 @@
 //! Stalls of the last stable offset (LSO), as the partition leaders report it.
-//!
-//! The leaders of whole Kafka report nothing. There, a transaction holds the LSO from its first acknowledgement until
-//! its application ends it or a `read_committed` consumer passes it.
 
 use faultline_types::chunked_map::ChunkedMap;
-use faultline_types::chunked_set::ChunkedSet;
-use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
+use faultline_types::id::{ClusterId, TopicPartition};
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -41,9 +37,6 @@ pub(super) struct Stalls {
     writers: ChunkedMap<TopicPartition, ChunkedMap<u64, usize>>,
     latest: ChunkedMap<TopicPartition, Hold>,
     past: Vec<(TopicPartition, Hold)>,
-    /// The `read_committed` consumers, and the furthest that they have read each partition. Only for whole Kafka.
-    isolated: ChunkedSet<ProcessId>,
-    read_to: ChunkedMap<TopicPartition, u64>,
 }
 
 /// A stall with its main blocker and the index of its transaction.
@@ -56,10 +49,6 @@ pub(super) struct Stall {
 
 impl Stalls {
     pub(super) fn observe(&mut self, seen: &Observed, state: &State, ledger: &Ledger) {
-        if state.is_whole {
-            return self.infer(seen, state, ledger);
-        }
-
         let leads = |partition| state.partitions.get(partition).is_some_and(|it| it.leader == Some(seen.process));
         match &seen.what {
             Observation::LeaderBegin { partition, .. } if leads(partition) => self.release(*partition, seen.at),
@@ -82,59 +71,6 @@ impl Stalls {
             },
             _ => {}
         }
-    }
-
-    /// Follows the LSO by the clients' observations. [`Self::writers`] keeps only the transactions that may be open.
-    fn infer(&mut self, seen: &Observed, state: &State, ledger: &Ledger) {
-        let changed = match &seen.what {
-            Observation::SendOk { partition, value, offset: Some(offset), .. } => {
-                let Some(txn) = ledger.index_of(*value) else { return };
-                let writers = self.writers.entry(*partition).or_default();
-                if writers.values().all(|known| *known != txn) {
-                    writers.insert(*offset, txn);
-                }
-                vec![*partition]
-            }
-            Observation::FirstPosition { partition, offset } => self.on_read(seen.process, *partition, *offset),
-            Observation::Poll { partition, base_offset, values, .. } => {
-                self.on_read(seen.process, *partition, base_offset + values.len() as u64)
-            }
-            Observation::Transaction { event } => match &**event {
-                TxnEvent::ReadsCommitted => {
-                    self.isolated.insert(seen.process);
-                    return;
-                }
-                TxnEvent::Skipped { partition, base_offset, values, .. } => {
-                    self.on_read(seen.process, *partition, base_offset + values.len() as u64)
-                }
-                TxnEvent::Ended { .. } => ledger.latest(seen.process).map_or_else(Vec::new, |it| it.partitions.clone()),
-                _ => return,
-            },
-            _ => return,
-        };
-
-        for partition in changed {
-            // Without a reader, nothing shows when a coordinator aborts the transaction of a dead application.
-            let Some((&read_to, writers)) = self.read_to.get(&partition).zip(self.writers.get_mut(&partition)) else {
-                continue;
-            };
-            writers.retain(|first, txn| *first >= read_to && ledger.all()[*txn].end.is_none_or(|end| end.is_crash));
-            let first = writers.keys().next().copied();
-            self.release(partition, seen.at);
-            if let Some(offset) = first {
-                self.hold(partition, offset, state, ledger);
-            }
-        }
-    }
-
-    /// Returns the partition if the reader is a `read_committed` consumer.
-    fn on_read(&mut self, reader: ProcessId, partition: TopicPartition, position: u64) -> Vec<TopicPartition> {
-        if !self.isolated.contains(&reader) {
-            return Vec::new();
-        }
-        let read_to = self.read_to.entry(partition).or_default();
-        *read_to = position.max(*read_to);
-        vec![partition]
     }
 
     fn release(&mut self, partition: TopicPartition, now: Instant) {

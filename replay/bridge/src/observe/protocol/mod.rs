@@ -51,8 +51,10 @@ impl ProtocolTranslator {
     /// Creates a translator for a history with these kinds of observation.
     pub(super) fn new(scenario: &Scenario, deployment: &Deployment, visibility: Visibility) -> Self {
         let store = |id| (id, Store::new(&scenario.seen_from(id), deployment.seen_from(id), visibility));
+        // A source that shows the replicas reads the stored metadata itself, so none is inferred.
+        let inferred = scenario.cluster_ids().filter(|_| !visibility.contains(Visibility::REPLICAS));
         Self {
-            stores: scenario.cluster_ids().map(store).collect(),
+            stores: inferred.map(store).collect(),
             members: Members::default(),
             mirrors: Mirrors::new(scenario, deployment),
             logs: visibility.contains(Visibility::FINAL_LOGS).then(Vec::new),

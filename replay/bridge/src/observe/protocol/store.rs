@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultline_analysis::checks::partial::WHOLE_KAFKA;
 use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
@@ -40,12 +39,6 @@ pub(super) struct Store {
     live: BTreeSet<i32>,
     /// The processes that have ended and not listed themselves since.
     ended: BTreeSet<ProcessId>,
-    /// Whether a process's start is known to precede the responses that show it, as under one clock.
-    orders_starts: bool,
-    /// The running processes of the brokers that have not become live since their start. Needs `orders_starts`.
-    starting: BTreeMap<i32, ProcessId>,
-    /// The processes that have been started in place of brokers.
-    replacements: BTreeMap<BrokerId, ProcessId>,
     /// The broker epoch under which each broker was last unfenced.
     broker_epochs: BTreeMap<i32, i64>,
     /// Offset after each partition's last acknowledged record, which stands for a new leader's log end offset.
@@ -73,9 +66,6 @@ impl Store {
             listed: BTreeMap::new(),
             live: BTreeSet::new(),
             ended: BTreeSet::new(),
-            orders_starts: visibility == WHOLE_KAFKA,
-            starting: BTreeMap::new(),
-            replacements: BTreeMap::new(),
             broker_epochs: BTreeMap::new(),
             acknowledged: BTreeMap::new(),
             controllers: Controllers::default(),
@@ -89,12 +79,6 @@ impl Store {
     pub(super) fn take(&mut self, process: &Process, saw: &Saw, out: &mut Output) {
         let id = process.id;
         self.controllers.take(id, saw, out);
-        if let (ProcessKind::Replacement { broker }, Saw::Started) = (&process.kind, saw) {
-            self.replacements.insert(*broker, id);
-            // It registers anew, even if its id has never been missed.
-            self.ended.insert(id);
-        }
-
         let kind = match process.kind {
             ProcessKind::Replacement { broker } => &ProcessKind::Broker { broker },
             ref kind => kind,
@@ -157,11 +141,7 @@ impl Store {
                 let end = self.acknowledged.entry(partition.0).or_default();
                 *end = offset.saturating_add(1).max(*end);
             }
-            (ProcessKind::Broker { broker }, Saw::Started) if self.orders_starts => {
-                self.starting.insert(broker.0, id);
-            }
             (_, Saw::Killed | Saw::Exited { .. }) => {
-                self.starting.retain(|_, process| *process != id);
                 self.served.retain(|(_, broker), _| *broker != id);
                 self.self_named.remove(&id);
                 self.listed.remove(&id);
@@ -233,13 +213,6 @@ impl Store {
             let is_live = live.contains(&listed);
             // The first broker to list a change reveals it, and the others follow.
             let has_changed = if is_live { self.live.insert(listed) } else { self.live.remove(&listed) };
-            if has_changed
-                && is_live
-                && let Some(started) = self.starting.remove(&listed)
-            {
-                // Its own first response will show the same registration.
-                self.ended.remove(&started);
-            }
             // A broker that restarts quickly registers again before anyone misses it.
             let has_restarted = listed == broker.0 && self.ended.remove(&process);
             if has_changed || has_restarted {
@@ -328,8 +301,7 @@ impl Store {
 
     /// Reports that a broker knows its epoch, which it must have sent in a heartbeat to be unfenced.
     fn on_registration(&mut self, broker: BrokerId, broker_epoch: i64, fenced: Option<bool>, out: &mut Output) {
-        let process = self.replacements.get(&broker).copied().or_else(|| self.deployment.broker(broker));
-        if let Some(process) = process.filter(|_| fenced == Some(false))
+        if let Some(process) = self.deployment.broker(broker).filter(|_| fenced == Some(false))
             && self.broker_epochs.insert(broker.0, broker_epoch) != Some(broker_epoch)
         {
             out.seen.push((process, Observation::Registered { broker, broker_epoch }));

@@ -69,7 +69,7 @@ pub(super) fn delete_controller(cluster: ClusterId, layout: &Layout) -> Option<V
 }
 
 /// Converts the owner of dynamic properties.
-pub(super) fn resource(resource: Resource) -> Value {
+fn resource(resource: Resource) -> Value {
     let (kind, name) = match resource {
         Resource::Cluster => ("BROKER", String::new()),
         Resource::Broker(broker) => ("BROKER", broker.0.to_string()),

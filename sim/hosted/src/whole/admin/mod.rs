@@ -1,18 +1,17 @@
 //! The admin client of each cluster. It creates the scenario's topics, and then sends an operator's requests.
 //!
 //! `topics` defines the topics, `commands` and `reports` are the two directions of the Java program's console.
-//! `configs` and `quorum` follow the changes of dynamic properties and of the metadata quorum.
+//! `quorum` follows the changes of the metadata quorum.
 
 mod commands;
-mod configs;
 mod quorum;
 mod reports;
 mod topics;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use anyhow::{Context as _, Result, bail};
-use faultline_bridge::observe::history::Saw;
 use faultline_cluster::kafka::Timer as KafkaTimer;
 use faultline_cluster::kafka::client::ClientTimer;
 use faultline_cluster::messages::Timer;
@@ -23,9 +22,9 @@ use faultline_types::guest::Phase;
 use faultline_types::id::{ProcessId, Topic};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::cleanup::events::CleanupEvent;
+use faultline_types::observation::Observation;
 use serde_json::{Value, json};
 
-use self::configs::ConfigChange;
 use self::quorum::Change;
 use self::reports::Report;
 use super::Rejected;
@@ -49,8 +48,6 @@ struct Admin {
     /// That request, while it waits for the program's start.
     unsent: Option<Value>,
     response: Option<AdminResponse>,
-    /// The changes of properties without a known outcome, by the number of their request.
-    configs: BTreeMap<u64, ConfigChange>,
     /// The changes of the quorum by their number. One that has its outcome is `None`.
     changes: Vec<Option<Change>>,
 }
@@ -94,7 +91,7 @@ impl Part for Admins {
             Event::Started => admin.on_start(process, context),
             Event::Ended { status: Some(1) } => bail!("the admin program has failed; see its log"),
             Event::Ended { .. } => admin.is_running = false,
-            Event::Paused | Event::Resumed | Event::Erased | Event::Incident(_) => {}
+            Event::Paused | Event::Resumed | Event::Erased | Event::Incident(_) | Event::Io(_) => {}
             Event::Line(line) => {
                 let report = serde_json::from_str(&line).with_context(|| format!("cannot read the report {line}"))?;
                 admin.on_report(report, process, context)?;
@@ -120,10 +117,6 @@ impl Part for Admins {
 impl Admin {
     fn on_start(&mut self, process: &Process, context: &mut Context<'_>) {
         self.is_running = true;
-        let was_sent = |id: &&u64| **id < self.last_request || self.unsent.is_none();
-        for id in Vec::from_iter(self.configs.keys().filter(was_sent).copied()) {
-            self.read_back(id, process, context);
-        }
         self.send_request(process, context);
 
         // Repeating a change of the quorum is harmless, because the leader refuses one that has been made.
@@ -138,12 +131,10 @@ impl Admin {
         let request = match order {
             Order::Call(request) => {
                 let command = commands::request(&request, context.layout)?;
-                let change = ConfigChange::of(&request);
-                self.is_set_up |= !request.is_read_only();
-                if !request.is_read_only() && change.as_ref().is_none_or(ConfigChange::counts_at_once) {
-                    context.record(process, Saw::Requested(request));
+                if !request.is_read_only() {
+                    self.is_set_up = true;
+                    context.out.observe(process.id, Observation::AdminCall { request: Arc::new(request) });
                 }
-                self.configs.extend(change.map(|change| (self.last_request + 1, change)));
                 command
             }
             Order::DeleteRecords(partitions, offset) => commands::delete_records(&partitions, offset),
@@ -160,9 +151,6 @@ impl Admin {
             other => bail!("an admin client cannot follow the order {other:?}"),
         };
 
-        if self.response.is_none() {
-            self.read_back(self.last_request, process, context);
-        }
         self.last_request += 1;
         self.response = None;
         self.unsent = Some(json!({ "tool": "request", "id": self.last_request, "request": request }));
@@ -176,23 +164,6 @@ impl Admin {
         }
     }
 
-    /// Finds out what became of a request that has failed or was abandoned, if it changes properties.
-    fn read_back(&mut self, id: u64, process: &Process, context: &mut Context<'_>) {
-        match self.configs.get(&id).and_then(|change| change.read_back(id)) {
-            Some(command) => context.send(process.id, command.to_string()),
-            None => _ = self.configs.remove(&id),
-        }
-    }
-
-    fn on_response(&mut self, response: AdminResponse, process: &Process, context: &mut Context<'_>) {
-        if response != AdminResponse::Done {
-            self.read_back(self.last_request, process, context);
-        } else if let Some(request) = self.configs.remove(&self.last_request).and_then(ConfigChange::on_success) {
-            context.record(process, Saw::Requested(request));
-        }
-        self.response = Some(response);
-    }
-
     fn on_report(&mut self, report: Report, process: &Process, context: &mut Context<'_>) -> Result<()> {
         match report {
             Report::Created => self.is_set_up = true,
@@ -202,15 +173,8 @@ impl Admin {
                 let release = context.layout.release.clone();
                 bail!(Rejected { release, subject: format!("the topic {name}"), message: why });
             }
-            Report::Response { id, response } if id == self.last_request => {
-                self.on_response(response.into(), process, context);
-            }
+            Report::Response { id, response } if id == self.last_request => self.response = Some(response.into()),
             Report::Response { .. } => {}
-            Report::Configs { id, stored } => {
-                if let Some(request) = self.configs.remove(&id).and_then(|change| change.on_read(stored)) {
-                    context.record(process, Saw::Requested(request));
-                }
-            }
             // The reports tell records that were deleted on purpose from those that retention took too early.
             Report::Deleted { partition, below } => {
                 context.out.observe(process.id, CleanupEvent::RecordsDeleted { partition: partition.0, below }.into());

@@ -7,7 +7,6 @@ use faultline_bridge::observe::names::{Partition, ProtocolError};
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::assignment::Assignment;
-use faultline_types::kafka::dynamic_config::PropertyChanges;
 use faultline_types::kafka::protocol::{ErrorCode, LeaderAndIsr, PartitionLeadership};
 use serde::Deserialize;
 
@@ -25,8 +24,6 @@ pub(super) enum Report {
     Rejected { topic: String, why: String },
     /// An operator's request has ended.
     Response { id: u64, response: Response },
-    /// The values that a resource has after a failed request to change them.
-    Configs { id: u64, stored: PropertyChanges },
     /// A partition's replicas have deleted the records below an offset.
     Deleted { partition: Partition, below: u64 },
     /// A change of the metadata quorum has ended.

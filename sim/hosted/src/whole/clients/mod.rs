@@ -88,7 +88,7 @@ impl Clients {
 impl Client {
     fn on_line(&mut self, process: &Process, line: &str, gaps: &mut Gaps, context: &mut Context<'_>) -> Result<()> {
         match serde_json::from_str(line).with_context(|| format!("unexpected report: {line}"))? {
-            Report::Write(report) => self.writes.handle(process, report, gaps, context),
+            Report::Write(report) => self.writes.handle(process, report, context),
             Report::Read(report) => self.reads.handle(process, report, gaps, context),
             Report::Session(report) => self.session.handle(process, report, context),
             Report::Broken { broken } => bail!("the client cannot run: {}", broken.why),
@@ -139,7 +139,7 @@ impl Part for Clients {
                 client.is_redirected = is_redirected;
                 context.send(process.id, if is_redirected { "redirect" } else { "restore" }.to_owned());
             }
-            Event::Paused | Event::Resumed | Event::Erased | Event::Incident(_) => {}
+            Event::Paused | Event::Resumed | Event::Erased | Event::Incident(_) | Event::Io(_) => {}
             Event::Signal(_) | Event::Order(_) => bail!("a client cannot handle {event:?}"),
         }
         Ok(())

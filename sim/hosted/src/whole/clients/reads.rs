@@ -6,8 +6,7 @@ use anyhow::{Result, bail};
 use faultline_bridge::observe::history::Saw;
 use faultline_bridge::observe::names::Partition;
 use faultline_scenario::deployment::{Process, ProcessKind};
-use faultline_types::id::{BrokerId, Group, TopicPartition, ValueId};
-use faultline_types::kafka::cleanup::events::CleanupEvent;
+use faultline_types::id::{BrokerId, Group, TopicPartition};
 use faultline_types::kafka::config::{ConsumerConfig, OffsetReset};
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::kafka::transaction::events::TxnEvent;
@@ -144,10 +143,6 @@ impl Reader<'_, '_> {
                 self.record(Saw::Revoked { generation, partitions, lost });
             }
             ReadReport::Rewound => self.reads.cursors.values_mut().for_each(|cursor| *cursor = Cursor::default()),
-            ReadReport::Commits { offsets } => {
-                let offsets = offsets.into_iter().map(|(partition, offset)| (partition.0, offset)).collect();
-                self.observe(Observation::Commit { group, generation, offsets });
-            }
             ReadReport::Committed { offsets } => self.on_committed(&group, offsets),
             ReadReport::CommitFailed { error } => {
                 self.observe(Observation::CommitFailed { group, generation, error: error.code() });
@@ -225,12 +220,7 @@ impl Reader<'_, '_> {
     }
 
     fn pass_gap(&mut self, partition: TopicPartition, from: u64, to: u64) {
-        let removed = self.gaps.compacted(self.process.cluster, partition, from..to);
-        if !removed.is_empty() {
-            // The consumer only sees the gap, as a follower does.
-            self.observe(CleanupEvent::Compacted { partition, removed, is_copied: true }.into());
-        }
-        let values = (from..to).map(ValueId::marker).collect();
+        let values = self.context.tap.values(self.process, partition, from..to);
         self.observe(TxnEvent::Skipped { partition, base_offset: from, values, replica: UNKNOWN_BROKER }.into());
     }
 

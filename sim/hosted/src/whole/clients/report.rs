@@ -31,8 +31,6 @@ pub(super) enum WriteReport {
     Sent {
         partition: Partition,
         record: u64,
-        key: Option<u64>,
-        is_tombstone: bool,
     },
     Acknowledged {
         record: u64,
@@ -114,10 +112,7 @@ pub(super) enum ReadReport {
         partitions: Vec<Partition>,
         lost: bool,
     },
-    /// The application begins a commit. An automatic commit is reported only once it has succeeded.
-    Commits {
-        offsets: BTreeMap<Partition, u64>,
-    },
+    /// A commit has succeeded.
     Committed {
         offsets: BTreeMap<Partition, u64>,
     },

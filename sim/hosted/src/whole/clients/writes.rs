@@ -12,7 +12,6 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::kafka::transaction::events::{Call, TxnEvent};
 use faultline_types::time::{Instant, Span};
 
-use super::gaps::{Gaps, Key};
 use super::report::WriteReport;
 use crate::whole::deployer::Context;
 
@@ -30,7 +29,6 @@ pub(super) struct Writes {
 #[derive(Clone, Copy, Debug)]
 struct Pending {
     partition: Partition,
-    key: Option<Key>,
     since: Instant,
 }
 
@@ -55,26 +53,15 @@ impl Writes {
         self.is_in_transaction = false;
     }
 
-    pub(super) fn handle(
-        &mut self,
-        process: &Process,
-        report: WriteReport,
-        gaps: &mut Gaps,
-        context: &mut Context<'_>,
-    ) -> Result<()> {
+    pub(super) fn handle(&mut self, process: &Process, report: WriteReport, context: &mut Context<'_>) -> Result<()> {
         let saw = match report {
-            WriteReport::Sent { partition, record, key, is_tombstone } => {
-                let key = key.map(|number| Key { number, is_tombstone });
-                gaps.on_sent(process.cluster, partition.0, key);
+            WriteReport::Sent { partition, record } => {
                 self.count += 1;
-                self.pending.insert(record, Pending { partition, key, since: context.now });
+                self.pending.insert(record, Pending { partition, since: context.now });
                 Saw::Sent { partition, record }
             }
             WriteReport::Acknowledged { record, offset } => {
-                let Pending { partition, key, since } = self.resolve(record)?;
-                if let Some(offset) = offset {
-                    gaps.on_acknowledged(process.cluster, partition.0, key, offset);
-                }
+                let Pending { partition, since } = self.resolve(record)?;
                 Saw::Acknowledged { partition, record, offset, took_us: (context.now - since).as_ns() / 1_000 }
             }
             WriteReport::Failed { record, error, is_refused } => {

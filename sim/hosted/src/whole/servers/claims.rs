@@ -5,8 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_bridge::observe::history::Saw;
 use faultline_types::id::ProcessId;
+
+/// A server's view of its role as a controller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Claim {
+    pub(super) is_active: bool,
+    /// The quorum's epoch; `None` in ZooKeeper mode.
+    pub(super) epoch: Option<i32>,
+}
 
 /// The claims to be the active controller of one cluster.
 #[derive(Clone, Debug, Default)]
@@ -14,35 +21,35 @@ pub(super) struct Claims {
     /// The claimants that can answer. A paused one cannot have resigned.
     running: BTreeSet<ProcessId>,
     awaited: BTreeSet<ProcessId>,
-    deferred: BTreeMap<ProcessId, Saw>,
+    deferred: BTreeMap<ProcessId, Claim>,
 }
 
 /// The consequences of a change.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Outcome {
-    /// The entries for the history, in order.
-    pub(super) entries: Vec<(ProcessId, Saw)>,
+    /// The claims to report, in order.
+    pub(super) entries: Vec<(ProcessId, Claim)>,
     /// The servers that must report their gauges now.
     pub(super) to_ask: Vec<ProcessId>,
 }
 
 impl Claims {
     /// Handles a server's report of its role.
-    pub(super) fn on_report(&mut self, server: ProcessId, is_active: bool, saw: Saw) -> Outcome {
+    pub(super) fn on_report(&mut self, server: ProcessId, claim: Claim) -> Outcome {
         let mut outcome = Outcome::default();
         self.awaited.remove(&server);
         let was_deferred = self.deferred.remove(&server).is_some();
-        if !is_active {
+        if !claim.is_active {
             self.running.remove(&server);
-            outcome.entries.push((server, saw));
+            outcome.entries.push((server, claim));
         } else if self.running.insert(server) {
             outcome.to_ask.extend(self.running.iter().filter(|rival| **rival != server));
             self.awaited.extend(&outcome.to_ask);
-            self.deferred.insert(server, saw);
+            self.deferred.insert(server, claim);
         } else if was_deferred {
-            self.deferred.insert(server, saw);
+            self.deferred.insert(server, claim);
         } else {
-            outcome.entries.push((server, saw));
+            outcome.entries.push((server, claim));
         }
         self.release(outcome)
     }
@@ -66,13 +73,13 @@ impl Claims {
 #[test]
 fn a_new_claim_follows_the_answer_of_the_old_controller() {
     let [old, new] = [ProcessId(1), ProcessId(2)];
-    let gauge = |active| Saw::Controller { active };
+    let gauge = |is_active| Claim { is_active, epoch: None };
     for is_split_brain in [false, true] {
         let mut claims = Claims::default();
-        assert_eq!(claims.on_report(old, true, gauge(true)).entries, [(old, gauge(true))]);
-        assert_eq!(claims.on_report(new, true, gauge(true)), Outcome { entries: Vec::new(), to_ask: vec![old] });
+        assert_eq!(claims.on_report(old, gauge(true)).entries, [(old, gauge(true))]);
+        assert_eq!(claims.on_report(new, gauge(true)), Outcome { entries: Vec::new(), to_ask: vec![old] });
 
-        let answer = claims.on_report(old, is_split_brain, gauge(is_split_brain));
+        let answer = claims.on_report(old, gauge(is_split_brain));
         assert_eq!(answer.entries, [(old, gauge(is_split_brain)), (new, gauge(true))]);
     }
 }

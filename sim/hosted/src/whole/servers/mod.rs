@@ -2,7 +2,6 @@
 
 mod claims;
 pub(super) mod files;
-mod final_logs;
 mod programs;
 
 use std::collections::BTreeMap;
@@ -10,7 +9,6 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result, bail};
 use faultline_bridge::observe::history::Saw;
-use faultline_bridge::observe::names::Partition;
 use faultline_bridge::observe::state::PartitionState;
 use faultline_jvm::{Event, Program};
 use faultline_run::whole::{Order, Status};
@@ -21,9 +19,8 @@ use faultline_types::id::{BrokerId, ClusterId, ProcessId, Zxid};
 use faultline_types::observation::{Observation, ZkRole};
 use serde::Deserialize;
 
-use self::claims::{Claims, Outcome};
+use self::claims::{Claim, Claims, Outcome};
 use self::files::Node;
-use self::final_logs::{FinalLogs, Replica};
 use super::Rejected;
 use super::deployer::{Context, Part};
 use super::layout::Layout;
@@ -49,12 +46,6 @@ enum Report {
         brokers: Vec<i32>,
         partitions: Vec<PartitionState>,
     },
-    LogStart {
-        partition: Partition,
-        offset: u64,
-    },
-    Log(Replica),
-    LogsRead,
 }
 
 /// The gauges of a broker or a KRaft controller.
@@ -77,11 +68,7 @@ struct Server {
     /// The members of its ensemble, if an operator has changed them.
     ensemble: Option<Vec<ProcessId>>,
     was_launched: bool,
-    is_launched: bool,
-    is_paused: bool,
     gauges: Gauges,
-    /// The last report of its role as a controller.
-    role: Option<Saw>,
 }
 
 #[derive(Clone, Debug)]
@@ -90,13 +77,12 @@ pub(super) struct Servers {
     /// The broker of each combined node, by its controller.
     combined: BTreeMap<ProcessId, ProcessId>,
     claims: BTreeMap<ClusterId, Claims>,
-    logs: FinalLogs,
 }
 
 impl Servers {
     pub(super) fn new(layout: &Layout) -> Self {
         let combined = layout.deployment.combined().map(|(broker, controller)| (controller, broker)).collect();
-        Self { servers: BTreeMap::new(), combined, claims: BTreeMap::new(), logs: FinalLogs::default() }
+        Self { servers: BTreeMap::new(), combined, claims: BTreeMap::new() }
     }
 
     fn server(&mut self, process: &Process) -> &mut Server {
@@ -106,7 +92,7 @@ impl Servers {
     fn on_report(&mut self, process: &Process, report: Report, context: &mut Context<'_>) -> Result<()> {
         let server = self.server(process);
         match report {
-            Report::Launched => (server.was_launched, server.is_launched) = (true, true),
+            Report::Launched => server.was_launched = true,
             // After an operator's change, a server that does not start is a result.
             Report::Rejected { .. } if server.was_launched || server.kafka.is_some() => {}
             Report::Rejected { message } => {
@@ -122,65 +108,45 @@ impl Servers {
                 server.gauges.is_running = role != ZkRole::Looking;
                 context.record(process, Saw::Role { role, zxid });
             }
-            // The gauge shows the controller, so the one in the response is not needed.
             Report::Serves { brokers, partitions } => {
-                context.record(process, Saw::Serves { brokers, controller: None, partitions });
+                context.tap.on_served(process, &brokers, &partitions, context.layout);
             }
-            Report::LogStart { partition, offset } => {
-                context.out.observe(process.id, Observation::LogStart { partition: partition.0, log_start: offset });
-            }
-            Report::Log(replica) => self.logs.add(process.cluster, process.id, replica),
-            Report::LogsRead => self.logs.on_answered(process.id, context),
         }
         Ok(())
     }
 
     fn on_gauges(&mut self, process: &Process, gauges: Gauges, context: &mut Context<'_>) {
         let Some((controller, node)) = controller_of(process, context.layout) else { return };
-        let (is_active, saw) = if context.layout.process(controller).kind == (ProcessKind::Controller { node }) {
-            let (epoch, leader) = (gauges.quorum_epoch.unwrap_or(0), gauges.quorum_leader);
+        let claim = if context.layout.process(controller).kind == (ProcessKind::Controller { node }) {
             // The controller learns a moment after its Raft client that it has been deposed.
-            let is_active = gauges.is_active && leader == Some(node.0);
-            (is_active, Saw::Quorum { epoch, leader, leads_to: is_active.then_some(0) })
+            Claim { is_active: gauges.is_active && gauges.quorum_leader == Some(node.0), epoch: gauges.quorum_epoch }
         } else {
-            (gauges.is_active, Saw::Controller { active: gauges.is_active })
+            Claim { is_active: gauges.is_active, epoch: None }
         };
 
-        let outcome = self.claims.entry(process.cluster).or_default().on_report(controller, is_active, saw);
-        self.apply(outcome, context);
+        let outcome = self.claims.entry(process.cluster).or_default().on_report(controller, claim);
+        Self::apply(outcome, context);
     }
 
     fn on_stopped(&mut self, process: &Process, context: &mut Context<'_>) {
         if let Some((controller, _)) = controller_of(process, context.layout) {
             let outcome = self.claims.entry(process.cluster).or_default().on_stopped(controller);
-            self.apply(outcome, context);
+            Self::apply(outcome, context);
         }
-        self.logs.on_answered(process.id, context);
     }
 
-    fn apply(&mut self, outcome: Outcome, context: &mut Context<'_>) {
-        for (controller, saw) in outcome.entries {
-            let server = self.servers.entry(*self.combined.get(&controller).unwrap_or(&controller)).or_default();
-            if server.role.replace(saw.clone()).as_ref() != Some(&saw) {
-                context.record(context.layout.process(controller), saw);
-            }
+    fn apply(outcome: Outcome, context: &mut Context<'_>) {
+        for (controller, claim) in outcome.entries {
+            context.tap.on_gauges(context.layout.process(controller), claim.is_active, claim.epoch);
         }
         outcome.to_ask.into_iter().for_each(|rival| context.send(rival, "gauges".to_owned()));
     }
 
-    fn on_order(&mut self, process: &Process, order: Order, context: &mut Context<'_>) -> Result<()> {
+    fn on_order(&mut self, process: &Process, order: Order) -> Result<()> {
         let server = self.server(process);
         match order {
             Order::Configure(kafka) => (server.kafka, server.is_reconfigured) = (Some(Arc::from(kafka)), true),
             Order::Ensemble(members) => server.ensemble = Some(members),
-            Order::ReadLogs => {
-                let can_answer = server.is_launched && !server.is_paused;
-                self.logs.expect(process.id, can_answer);
-                context.history.close();
-                if can_answer {
-                    context.send(process.id, "logs".to_owned());
-                }
-            }
             order => bail!("a server cannot follow the order {order:?}"),
         }
         Ok(())
@@ -224,26 +190,17 @@ impl Part for Servers {
                 bail!("`kafka-storage.sh format` exited with status {status}; the server's log has its message")
             }
             Event::Ended { .. } => {
-                (server.is_launched, server.is_paused) = (false, false);
-                (server.gauges, server.role) = (Gauges::default(), None);
+                server.gauges = Gauges::default();
                 self.on_stopped(process, context);
             }
-            Event::Paused => {
-                server.is_paused = true;
-                self.on_stopped(process, context);
-            }
-            Event::Resumed => {
-                server.is_paused = false;
-                if server.gauges.is_active {
-                    context.send(process.id, "gauges".to_owned());
-                }
-            }
+            Event::Paused => self.on_stopped(process, context),
+            Event::Resumed if server.gauges.is_active => context.send(process.id, "gauges".to_owned()),
             Event::Line(line) => {
                 let report = serde_json::from_str(&line).with_context(|| format!("a probe reported `{line}`"))?;
                 self.on_report(process, report, context)?;
             }
-            Event::Order(order) => self.on_order(process, order, context)?,
-            Event::Signal(_) | Event::Erased | Event::Incident(_) => {}
+            Event::Order(order) => self.on_order(process, order)?,
+            Event::Resumed | Event::Signal(_) | Event::Erased | Event::Incident(_) | Event::Io(_) => {}
         }
         Ok(())
     }

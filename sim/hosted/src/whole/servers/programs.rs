@@ -1,14 +1,13 @@
 //! The commands that start the servers.
 
-use std::collections::BTreeSet;
-
 use faultline_jvm::{Program, data_path};
 use faultline_scenario::cluster::Quorum;
 use faultline_scenario::deployment::Process;
-use faultline_types::id::{ProcessId, Sid};
+use faultline_types::id::{ProcessId, Sid, Topic};
 
 use super::files::{self, Node, Properties, ZOOKEEPER_DIR};
 use crate::whole::layout::Layout;
+use crate::whole::tap::{KAFKA_FILES, ZOOKEEPER_FILES, followed_topics};
 
 const SERVER: &str = "faultline.deployer.servers.Server";
 const FORMAT: &str = "faultline.deployer.servers.Format";
@@ -45,6 +44,7 @@ pub(super) fn zookeeper(
         properties,
         commands: vec![vec![SERVER.to_owned(), main.to_owned(), data_path(host, "zoo.cfg")]],
         dirs: Vec::new(),
+        watched: ZOOKEEPER_FILES.map(str::to_owned).into(),
     }
 }
 
@@ -70,7 +70,8 @@ pub(super) fn kafka(node: &Node<'_>, is_first: bool) -> Program {
     if node.is_broker() {
         properties.extend(metadata_properties(node));
     }
-    Program { files: vec![("server.properties".to_owned(), file.text())], properties, commands, dirs: node.log_dirs() }
+    let files = vec![("server.properties".to_owned(), file.text())];
+    Program { files, properties, commands, dirs: node.log_dirs(), watched: KAFKA_FILES.map(str::to_owned).into() }
 }
 
 /// Removes the feature levels from a file, and returns them as arguments of `kafka-storage.sh format`.
@@ -102,23 +103,14 @@ fn probe_properties(host: &str, id: impl ToString, is_first: bool) -> Vec<(Strin
 }
 
 /// Returns the system properties of a broker's `MetadataProbe`.
-fn metadata_properties(node: &Node<'_>) -> [(String, String); 4] {
+fn metadata_properties(node: &Node<'_>) -> [(String, String); 3] {
     let scenario = node.layout.scenario_of(node.process.cluster);
-    let workload = &scenario.workload;
-    // The final logs of remote topics show which lost records still have a copy.
-    let remote = scenario.topics_of_mirrors().into_iter().map(|(topic, ..)| topic).filter(|it| it.source().is_some());
-    let topics = workload.all_topics().chain(remote).chain(workload.internal_topics()).map(|topic| topic.name());
-
-    // The selector `coordinator-of` needs the leaders of these partitions.
-    let clients = node.layout.deployment_of(node.process.cluster).clients();
-    let coordinated = clients.flat_map(|it| [scenario.group_partition(it), scenario.transaction_partition(it)]);
-    let coordinated = BTreeSet::from_iter(coordinated.flatten().map(|partition| partition.to_string()));
-
-    let interval = workload.all_partitions().count() * METADATA_MS_PER_PARTITION;
+    let topics =
+        followed_topics(scenario, node.layout.deployment_of(node.process.cluster)).into_iter().map(Topic::name);
+    let interval = scenario.workload.all_partitions().count() * METADATA_MS_PER_PARTITION;
     [
         property("faultline.broker", true),
         property("faultline.topics", Vec::from_iter(topics).join(",")),
-        property("faultline.coordinated", Vec::from_iter(coordinated).join(",")),
         property("faultline.interval.ms", interval.clamp(MIN_METADATA_INTERVAL_MS, MAX_METADATA_INTERVAL_MS)),
     ]
 }

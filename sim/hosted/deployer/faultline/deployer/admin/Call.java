@@ -118,7 +118,9 @@ final class Call {
       var type = value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
       changes.add(new AlterConfigOp(new ConfigEntry(change.get(0).asText(), value), type));
     }
-    ConfigResource resource = Configs.resource(request.get("resource"));
+    JsonNode owner = request.get("resource");
+    ConfigResource.Type type = ConfigResource.Type.valueOf(owner.get("type").asText());
+    ConfigResource resource = new ConfigResource(type, owner.get("name").asText());
     return done(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
   }
 

@@ -34,7 +34,6 @@ public final class Operator {
           }
           request = start("request", () -> requests.answer(command));
         }
-        case "read_configs" -> start("configs", () -> Configs.read(brokers, command));
         case "quorum" -> start("quorum", () -> Quorum.change(command));
         case "delete_controller" -> {
           if (shell == null || !shell.isAlive()) {

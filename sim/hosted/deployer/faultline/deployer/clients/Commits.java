@@ -13,7 +13,7 @@ public final class Commits implements ConsumerInterceptor<Object, Object> {
   /** Creates the interceptor. Only the consumer calls this. */
   public Commits() {}
 
-  static Map<TopicPartition, Long> numbers(Map<TopicPartition, OffsetAndMetadata> offsets) {
+  private static Map<TopicPartition, Long> numbers(Map<TopicPartition, OffsetAndMetadata> offsets) {
     Map<TopicPartition, Long> numbers = new HashMap<>();
     offsets.forEach((partition, offset) -> numbers.put(partition, offset.offset()));
     return numbers;

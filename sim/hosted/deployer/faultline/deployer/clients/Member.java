@@ -66,7 +66,6 @@ final class Member implements ConsumerRebalanceListener {
   }
 
   private void commit() {
-    Json.emit("commits", "offsets", reader.positions());
     try {
       reader.consumer().commitSync();
     } catch (CommitFailedException error) {

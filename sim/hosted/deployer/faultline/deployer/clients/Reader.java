@@ -85,10 +85,6 @@ final class Reader {
     return isAsync;
   }
 
-  Map<TopicPartition, Long> positions() {
-    return positions;
-  }
-
   /** Assigns partitions permanently. Without a reset policy they are read from the start. */
   void assign(List<TopicPartition> partitions) {
     consumer.assign(partitions);

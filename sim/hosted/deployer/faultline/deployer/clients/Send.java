@@ -28,16 +28,7 @@ final class Send {
     if (!isAnnounced) {
       isAnnounced = true;
       partition = new TopicPartition(partition.topic(), chosen);
-      Json.emit(
-          "sent",
-          "partition",
-          partition,
-          "record",
-          payload.id(),
-          "key",
-          payload.key(),
-          "is_tombstone",
-          payload.isTombstone());
+      Json.emit("sent", "partition", partition, "record", payload.id());
     }
     return partition;
   }

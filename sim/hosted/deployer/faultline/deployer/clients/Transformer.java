@@ -97,10 +97,6 @@ final class Transformer {
     // A commit would pass the inputs whose outputs have failed, or were not sent after a failure.
     boolean wantsCommit = writer.failure() == null && transactions.chooseCommit();
     boolean sendsOffsets = writer.failure() == null && !mistake.equals("consumer-commits");
-    if (sendsOffsets) {
-      Json.emit("commits", "offsets", Commits.numbers(offsets));
-    }
-
     if (!transactions.end(wantsCommit, sendsOffsets ? this::sendOffsets : null)) {
       mustRewind |= !mistake.equals("no-rewind");
     } else if (sendsOffsets) {

@@ -16,7 +16,7 @@ public final class Server {
     boolean isKafka = arguments[0].startsWith("kafka.");
     if (isKafka) {
       Configuration.checkKafka(file);
-      startKafkaProbes(file);
+      startKafkaProbes();
     } else {
       Configuration.checkZooKeeper(file);
       start("role", new RoleProbe()::run);
@@ -26,24 +26,19 @@ public final class Server {
     callMain(arguments[0], file);
   }
 
-  private static void startKafkaProbes(String file) throws Exception {
+  private static void startKafkaProbes() {
     GaugeProbe gauges = new GaugeProbe();
-    MetadataProbe metadata = new MetadataProbe();
     start("gauges", gauges::run);
     if (Boolean.getBoolean("faultline.broker")) {
-      start("metadata", metadata::run);
+      start("metadata", new MetadataProbe()::run);
     }
-
-    String directories = Configuration.load(file).getProperty("log.dirs");
+    // The only order is one to report the gauges.
     start(
         "orders",
         () -> {
           while (true) {
-            switch (Console.take()) {
-              case "gauges" -> gauges.report();
-              case "logs" -> LogReader.report(split(directories), metadata.partitions());
-              default -> throw new IllegalArgumentException("unknown order");
-            }
+            Console.take();
+            gauges.report();
           }
         });
   }

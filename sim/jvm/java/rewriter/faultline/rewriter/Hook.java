@@ -118,10 +118,16 @@ record Hook(Kind kind, String method, String target, Guard guard, List<String> f
         List.of(
             "sun/nio/ch/FileChannelImpl.write(",
             "java/io/FileOutputStream.write(",
+            "sun/nio/ch/FileChannelImpl.truncate(",
+            "java/io/RandomAccessFile.setLength(",
             "java/io/RandomAccessFile.write(I)",
             "java/io/RandomAccessFile.writeBytes([BII)")) {
       hooks.add(at(Kind.BEFORE, method, "FileHooks", "fd", "path"));
     }
+    String open = "java/nio/channels/FileChannel.open(Ljava/nio/file/Path;Ljava/util/Set;";
+    hooks.add(at(Kind.BEFORE, open, "FileHooks.create"));
+    hooks.add(at(Kind.BEFORE, "java/nio/file/Files.move(", "FileHooks"));
+    hooks.add(at(Kind.BEFORE, "java/io/File.renameTo(", "FileHooks"));
     String channel = "sun/nio/ch/FileChannelImpl.";
     String map = "map(Ljava/nio/channels/FileChannel$MapMode;JJ)";
     hooks.add(instead(channel + "force(", "FileHooks", IN_PROCESS, "fd", "path"));

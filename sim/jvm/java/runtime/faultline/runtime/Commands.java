@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import jdk.internal.faultline.Clock;
 import jdk.internal.faultline.Environment;
+import jdk.internal.faultline.FileWatch;
 import jdk.internal.faultline.Incidents.Incident;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Scheduler;
@@ -104,7 +105,7 @@ final class Commands implements Environment {
     for (int left = in.getInt(); left > 0; left--) {
       commands.add(texts(in));
     }
-    return new Program(files, properties, commands, texts(in));
+    return new Program(files, properties, commands, texts(in), texts(in));
   }
 
   private static byte[] bytes(ByteBuffer in) {
@@ -146,6 +147,12 @@ final class Commands implements Environment {
   @Override
   public void report(Machine machine, Incident incident) {
     effects.incident(machine, incident);
+  }
+
+  @Override
+  public void fileChanged(
+      Machine machine, FileWatch.Kind kind, String path, long position, byte[] bytes) {
+    effects.file(machine, kind.ordinal(), path, position, bytes);
   }
 
   @Override

@@ -26,6 +26,7 @@ final class Effects {
   private static final int EXIT = 10;
   private static final int LOST_DATA = 11;
   private static final int INCIDENT = 12;
+  private static final int FILE = 13;
 
   /** The bytes of the length, the time, the next wake-up and the digest. */
   private static final int HEADER = 28;
@@ -118,6 +119,15 @@ final class Effects {
     putText(line);
   }
 
+  /** Reports a change of a file. It may answer a crash, and so says nothing of the disk's use. */
+  void file(Machine machine, int kind, String path, long position, byte[] bytes) {
+    reserve(FIXED_PART);
+    sender = null;
+    buffer.put((byte) FILE).putChar((char) machine.index).put((byte) kind).putLong(position);
+    putText(path);
+    putBytes(bytes);
+  }
+
   void incident(Machine machine, Incident incident) {
     incidents.add(() -> putIncident(machine, incident));
   }
@@ -133,7 +143,10 @@ final class Effects {
   }
 
   private void putText(String text) {
-    byte[] bytes = text.getBytes(UTF_8);
+    putBytes(text.getBytes(UTF_8));
+  }
+
+  private void putBytes(byte[] bytes) {
     reserve(Integer.BYTES + bytes.length);
     buffer.putInt(bytes.length).put(bytes);
   }

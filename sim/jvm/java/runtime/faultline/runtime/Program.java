@@ -8,4 +8,5 @@ record Program(
     Map<String, String> files,
     Map<String, String> properties,
     List<List<String>> commands,
-    List<String> dirs) {}
+    List<String> dirs,
+    List<String> watched) {}

@@ -59,6 +59,7 @@ final class Unit {
       Files.writeString(path, file.getValue());
     }
     machine.disk.setDirs(definition.dirs());
+    machine.disk.watch.setParts(definition.watched());
 
     program = definition;
     seed = key;

@@ -65,9 +65,10 @@ final class DirtyFile {
    * Undoes the writes as a power loss does. With a random stream, a prefix of them survives half of
    * the time, and may end within an append. Returns whether any byte was lost.
    */
-  boolean losePower(RandomStream random) throws IOException {
+  boolean losePower(RandomStream random, FileWatch watch) throws IOException {
     boolean keepsSome = random != null && !writes.isEmpty() && random.below(2) == 0;
     int kept = keepsSome ? (int) random.below(writes.size() + 1) : 0;
+    long firstLost = Long.MAX_VALUE;
     for (int i = writes.size() - 1; i >= kept; i--) {
       Write write = writes.get(i);
       boolean isTorn = keepsSome && i == kept && write.position == write.size;
@@ -77,6 +78,10 @@ final class DirtyFile {
       file.setLength(size);
       file.seek(write.position);
       file.write(write.old, 0, Math.clamp(size - write.position, 0, write.old.length));
+      firstLost = Math.min(firstLost, isTorn ? size : write.position);
+    }
+    if (kept < writes.size()) {
+      watch.cut(OpenFile.of(file.getFD()), firstLost);
     }
     return kept < writes.size();
   }

@@ -34,6 +34,9 @@ public final class Disk {
 
   public long freed;
 
+  /** The files whose changes the deployer gets. */
+  public final FileWatch watch;
+
   private final Machine machine;
 
   /** By inode, in the order of their first write, since inode numbers differ between JVMs. */
@@ -61,6 +64,7 @@ public final class Disk {
 
   Disk(Machine machine) {
     this.machine = machine;
+    watch = new FileWatch(machine);
   }
 
   /** Returns the directory. */
@@ -120,6 +124,9 @@ public final class Disk {
     DirtyFile known = dirty.get(file.inode());
     if (known != null) {
       known.sync(covered);
+    }
+    if (watch.covers(path) && file.isOpen()) {
+      watch.synced(file);
     }
   }
 
@@ -204,7 +211,7 @@ public final class Disk {
     RandomStream random = keepsSome ? new RandomStream(seed) : null;
     boolean hasLost = false;
     for (DirtyFile file : dirty.values()) {
-      hasLost |= file.losePower(random);
+      hasLost |= file.losePower(random, watch);
     }
     closeAll();
     return hasLost;

@@ -11,6 +11,9 @@ public interface Environment {
   /** Passes a failure in a machine's process on to its deployer. */
   void report(Machine machine, Incidents.Incident incident);
 
+  /** Passes a change of a watched file on to its deployer. */
+  void fileChanged(Machine machine, FileWatch.Kind kind, String path, long position, byte[] bytes);
+
   /** Asks for an fsync, which {@link Disk#synced} completes. */
   void requestSync(Machine machine, int token);
 }

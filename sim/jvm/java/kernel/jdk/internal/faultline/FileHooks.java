@@ -11,7 +11,14 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.Arrays;
+import java.util.Set;
 import sun.nio.ch.FileChannelImpl;
 
 /**
@@ -38,11 +45,30 @@ public final class FileHooks {
         && (path.startsWith(Disk.ROOT) || path.startsWith(realRoot));
   }
 
-  private static void record(FileDescriptor file, String path, long position, long length)
+  static String realRoot() {
+    return realRoot;
+  }
+
+  /** Records a write of the remaining bytes of these buffers. */
+  private static void record(FileDescriptor file, String path, long position, ByteBuffer... buffers)
       throws IOException {
+    long length = 0;
+    for (ByteBuffer buffer : buffers) {
+      length += buffer.remaining();
+    }
     // The JDK reports a closed file or a bad argument itself.
-    if (file.valid() && position >= 0 && length > 0) {
-      Scheduler.process().machine.disk.write(OpenFile.of(file), path, position, length);
+    if (!file.valid() || position < 0 || length == 0) {
+      return;
+    }
+
+    Disk disk = Scheduler.process().machine.disk;
+    disk.write(OpenFile.of(file), path, position, length);
+    if (disk.watch.covers(path)) {
+      ByteBuffer copy = ByteBuffer.allocate(Math.toIntExact(length));
+      for (ByteBuffer buffer : buffers) {
+        copy.put(buffer.duplicate());
+      }
+      disk.watch.written(OpenFile.of(file), position, copy.array());
     }
   }
 
@@ -51,7 +77,7 @@ public final class FileHooks {
       FileChannelImpl channel, ByteBuffer bytes, FileDescriptor file, String path)
       throws IOException {
     if (isTracked(path)) {
-      record(file, path, channel.position(), bytes.remaining());
+      record(file, path, channel.position(), bytes);
     }
   }
 
@@ -60,7 +86,7 @@ public final class FileHooks {
       FileChannelImpl channel, ByteBuffer bytes, long position, FileDescriptor file, String path)
       throws IOException {
     if (isTracked(path)) {
-      record(file, path, position, bytes.remaining());
+      record(file, path, position, bytes);
     }
   }
 
@@ -74,18 +100,16 @@ public final class FileHooks {
       String path)
       throws IOException {
     if (isTracked(path)) {
-      long length = 0;
-      for (int i = first; i < first + count; i++) {
-        length += buffers[i].remaining();
-      }
-      record(file, path, channel.position(), length);
+      record(file, path, channel.position(), Arrays.copyOfRange(buffers, first, first + count));
     }
   }
 
   /** Records a stream's write of one byte. */
   public static void write(FileOutputStream stream, int value, FileDescriptor file, String path)
       throws IOException {
-    write(stream, null, 0, 1, file, path);
+    if (isTracked(path)) {
+      write(stream, new byte[] {(byte) value}, 0, 1, file, path);
+    }
   }
 
   /** Records a stream's write of an array. */
@@ -107,13 +131,15 @@ public final class FileHooks {
     if (isInterrupted) {
       Thread.currentThread().interrupt();
     }
-    record(file, path, position, count);
+    record(file, path, position, ByteBuffer.wrap(bytes, first, count));
   }
 
   /** Records a write of one byte. */
   public static void write(RandomAccessFile access, int value, FileDescriptor file, String path)
       throws IOException {
-    writeBytes(access, null, 0, 1, file, path);
+    if (isTracked(path)) {
+      writeBytes(access, new byte[] {(byte) value}, 0, 1, file, path);
+    }
   }
 
   /** Records a write of a range. */
@@ -121,8 +147,55 @@ public final class FileHooks {
       RandomAccessFile access, byte[] bytes, int first, int count, FileDescriptor file, String path)
       throws IOException {
     if (isTracked(path) && file.valid()) {
-      record(file, path, access.getFilePointer(), count);
+      record(file, path, access.getFilePointer(), ByteBuffer.wrap(bytes, first, count));
     }
+  }
+
+  /** Reports a channel's truncation. */
+  public static void truncate(FileChannelImpl channel, long size, FileDescriptor file, String path)
+      throws IOException {
+    if (isWatched(path) && file.valid()) {
+      watch().cut(OpenFile.of(file), size);
+    }
+  }
+
+  /** Reports a file's new length. */
+  public static void setLength(RandomAccessFile access, long size, FileDescriptor file, String path)
+      throws IOException {
+    truncate(null, size, file, path);
+  }
+
+  /** Reports a file that the opening of a channel is about to create. */
+  public static void create(Path path, Set<OpenOption> options, FileAttribute<?>[] attributes) {
+    if (Scheduler.isInProcess()
+        && options.contains(StandardOpenOption.CREATE)
+        && isWatched(path.toString())
+        && Files.notExists(path)
+        && Files.exists(path.getParent())) {
+      watch().created(path.toString());
+    }
+  }
+
+  /** Reports a file or a directory that is about to be renamed. */
+  public static void move(Path from, Path to, CopyOption[] options) {
+    if (Scheduler.isInProcess() && isWatched(to.toString()) && Files.exists(from)) {
+      watch().renamed(from.toString(), to.toString());
+    }
+  }
+
+  /** Like {@link #move}. */
+  public static void renameTo(File from, File to) {
+    if (Scheduler.isInProcess() && to != null) {
+      move(from.toPath(), to.toPath(), null);
+    }
+  }
+
+  private static boolean isWatched(String path) {
+    return Scheduler.isInProcess() && isTracked(path) && watch().covers(path);
+  }
+
+  private static FileWatch watch() {
+    return Scheduler.process().machine.disk.watch;
   }
 
   /** Replaces {@link FileChannel#force}. */

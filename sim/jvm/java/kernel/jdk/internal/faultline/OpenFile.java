@@ -19,6 +19,11 @@ record OpenFile(WeakReference<FileDescriptor> descriptor, String link, Object in
   /** By the number of the descriptor. */
   private static OpenFile[] known = new OpenFile[0];
 
+  boolean isOpen() {
+    FileDescriptor open = descriptor.get();
+    return open != null && open.valid();
+  }
+
   static OpenFile of(FileDescriptor descriptor) throws IOException {
     int number = SharedSecrets.getJavaIOFileDescriptorAccess().get(descriptor);
     if (number >= known.length) {
