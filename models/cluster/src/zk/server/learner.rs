@@ -353,7 +353,7 @@ impl Server {
         learner.pending.extend(batch.iter().cloned());
         for proposal in batch {
             if self.storage.append(ctx, proposal).is_err() {
-                return ctx.exit(DISK_FAILED);
+                return self.on_disk_error(ctx);
             }
         }
         self.storage.fsync(ctx, DiskOp::Synchronised, self.generation);

@@ -327,7 +327,7 @@ impl Server {
     /// Writes an epoch file: temporary file, fsync, rename.
     fn write_epoch(&mut self, ctx: &mut Ctx<'_>, op: DiskOp) {
         if ctx.write(EPOCH_FILE_BYTES).is_err() {
-            return ctx.exit(DISK_FAILED);
+            return self.on_disk_error(ctx);
         }
         ctx.free(EPOCH_FILE_BYTES);
         self.storage.fsync(ctx, op, self.generation);
@@ -349,7 +349,7 @@ impl Server {
         match self.storage.pump(ctx, self.spec.config.force_sync.0) {
             Ok(done) if done.is_empty() => {}
             Ok(done) => self.logged(ctx, done),
-            Err(_) => return ctx.exit(DISK_FAILED),
+            Err(_) => return self.on_disk_error(ctx),
         }
         if self.storage.snapshot_due(self.spec.config.snap_count) {
             let tree = self.tree.clone();
@@ -379,10 +379,13 @@ impl Server {
     }
 
     fn disk(&mut self, ctx: &mut Ctx<'_>, token: DiskToken, result: Result<(), DiskError>) {
-        let Some(done) = self.storage.complete(token) else { return };
         if result.is_err() {
-            return ctx.exit(DISK_FAILED);
+            if self.storage.fail(token) {
+                self.on_disk_error(ctx);
+            }
+            return;
         }
+        let Some(done) = self.storage.complete(token) else { return };
         if let Some(Position { zxid, digest }) = done.synced {
             ctx.observe(Observation::ZkLog { zxid, digest });
         }
@@ -574,7 +577,7 @@ impl Process for Server {
     }
 }
 
-/// `SyncRequestProcessor` and the epoch file writes exit the process on a disk error.
+/// A server exits if it cannot write a snapshot (`ZooKeeperServer.takeSnapshot`), or if it is alone and its disk fails.
 const DISK_FAILED: &str = "severe unrecoverable error: the disk is full or failing";
 /// Slowdown of a step that a process runs for the first time, due to class loading and interpreted code. Fitted to
 /// means measured on real servers. A leader's activation took 197 ms the first time and 68 ms later. A follower joined

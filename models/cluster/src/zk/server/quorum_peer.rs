@@ -15,10 +15,18 @@ use super::storage::DiskOp;
 use super::{DISK_FAILED, EPOCH_FILE_BYTES, Looking, Role, Server, ZkServerTimer};
 use crate::messages::{Ctx, Timer, ZK_QUORUM_PORT};
 
+/// Time after a disk error at which a server tries to rejoin. Without a pause, a long fault would be slow to simulate.
+const DISK_RETRY: Span = Span::from_ms(500);
+
 impl Server {
     /// Leaves the current role and goes LOOKING: closes client and peer connections, stops the threads, then flushes
     /// the log.
     pub(super) fn start_looking(&mut self, ctx: &mut Ctx<'_>) {
+        self.leave_role(ctx);
+        self.after_steps(ctx, SHUT_DOWN_STEPS, ZkServerTimer::ShutDown(self.generation));
+    }
+
+    fn leave_role(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
         self.sync_thread_survives = false;
         match std::mem::replace(&mut self.role, Role::Joining) {
@@ -42,22 +50,40 @@ impl Server {
             Role::Joining | Role::Looking(_) => {}
         }
         self.close_all_clients(ctx);
-        self.after_steps(ctx, SHUT_DOWN_STEPS, ZkServerTimer::ShutDown(self.generation));
+    }
+
+    /// Handles a failed write or fsync of the log or of an epoch. A member of an ensemble gives up its role and stays
+    /// alive (`ZooKeeperServerListenerImpl`). The real one then tries to rejoin without a pause.
+    pub(super) fn on_disk_error(&mut self, ctx: &mut Ctx<'_>) {
+        if self.alone() {
+            return ctx.exit(DISK_FAILED);
+        }
+        self.storage.discard_queue();
+        self.leave_role(ctx);
+        self.close_learners(ctx);
+        // The tree may have transactions that the log now lacks.
+        self.tree = self.storage.load();
+        self.refill_committed_log();
+        ctx.set_timer(DISK_RETRY, Timer::ZkServer(ZkServerTimer::ShutDown(self.generation)));
+    }
+
+    fn close_learners(&mut self, ctx: &mut Ctx<'_>) {
+        for conn in std::mem::take(&mut self.learners_to_close) {
+            ctx.close(conn);
+        }
     }
 
     /// Continues the shutdown after the role's threads have ended. A leader closes its learners' sockets only at this
     /// point (`Leader.shutdown`), so the learners go LOOKING later than the leader.
     pub(super) fn shut_down(&mut self, ctx: &mut Ctx<'_>) {
-        for conn in std::mem::take(&mut self.learners_to_close) {
-            ctx.close(conn);
-        }
+        self.close_learners(ctx);
         if std::mem::take(&mut self.sync_thread_survives) {
             // ZOOKEEPER-4712: queued proposals are logged later, without being applied to the tree.
             self.fast_forward();
             return self.begin_election(ctx);
         }
         if self.storage.drain(ctx).is_err() {
-            return ctx.exit(DISK_FAILED);
+            return self.on_disk_error(ctx);
         }
         // With ZOOKEEPER-2845, the tree is kept as it is, so it lacks the transactions that were logged but never
         // committed.
@@ -71,7 +97,7 @@ impl Server {
     /// transaction up to that zxid.
     pub(super) fn join(&mut self, ctx: &mut Ctx<'_>) {
         if self.adopt_epoch(ctx).is_err() {
-            return ctx.exit(DISK_FAILED);
+            return self.on_disk_error(ctx);
         }
         if self.storage.has_unsynced() && self.spec.config.force_sync.0 {
             self.storage.fsync(ctx, DiskOp::Join, self.generation);

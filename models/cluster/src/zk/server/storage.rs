@@ -182,6 +182,18 @@ impl Storage {
         ctx.fsync(token);
     }
 
+    /// Records a failed fsync, after which its records are still only in the page cache. Returns whether it was pending.
+    pub(super) fn fail(&mut self, token: DiskToken) -> bool {
+        let Some(pending) = self.pending.remove(&token) else { return false };
+        self.flushing &= !matches!(pending.op, DiskOp::Flush(_));
+        true
+    }
+
+    /// Drops the requests of a sync thread that has died.
+    pub(super) fn discard_queue(&mut self) {
+        self.queue.clear();
+    }
+
     /// Records a successful fsync.
     pub(super) fn complete(&mut self, token: DiskToken) -> Option<Done> {
         let Pending { op, generation, covers, truncations } = self.pending.remove(&token)?;

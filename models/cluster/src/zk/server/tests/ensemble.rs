@@ -191,3 +191,21 @@ fn a_standalone_server_serves_and_recovers() {
     writes(&mut e, 0, "b", 1);
     assert!(e.ask(0, Op::Exists { path: "/a2".into(), watch: false }).is_ok());
 }
+
+#[test]
+fn a_leader_whose_disk_fails_gives_up_its_role_and_rejoins_without_a_restart() {
+    let mut e = Ensemble::new(3, 1, &[]);
+    e.ms(1000);
+    assert_eq!(e.leader(), Some(2));
+    e.dial(0, 0);
+    e.h.disk_mut(2).failing = Some(faultline_types::process::DiskError::Io);
+    e.send(0, create("/first"));
+    e.ms(30_000);
+    assert!(e.h.is_up(2));
+
+    e.h.disk_mut(2).failing = None;
+    e.ms(30_000);
+    assert!(e.leader().is_some());
+    e.assert_agreement(&[0, 1, 2]);
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
+}
