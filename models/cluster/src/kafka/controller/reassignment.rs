@@ -60,10 +60,9 @@ impl KafkaController {
         let original = current.original();
         let planned = match target {
             None if !current.is_moving() => return Err(ErrorCode::NoReassignmentInProgress),
+            // `maybeTriggerPartitionReassignment` refuses a cancellation too.
+            _ if self.context.deletions.contains_key(&id.topic) => return Err(ErrorCode::UnknownTopicOrPartition),
             None => Assignment::settled(original),
-            Some(_) if self.context.deletions.contains_key(&id.topic) => {
-                return Err(ErrorCode::UnknownTopicOrPartition);
-            }
             Some(target) if assignment::is_valid(target) => Assignment::moving(&original, target),
             Some(_) => return Err(ErrorCode::InvalidReplicaAssignment),
         };
