@@ -379,7 +379,6 @@ impl<P: Process> Simulation<P> {
             EndState::Established => {
                 end.state = EndState::Orphaned;
                 let half = &mut known.halves[usize::from(side)];
-                half.retries = 0;
                 if let Some(size) = end.buffers.send() {
                     half.drop_unbuffered(size);
                 }

@@ -25,6 +25,24 @@ fn a_connection_opens_talks_and_closes_at_latency() {
     assert_eq!(harness.sim.free_conns.len(), 1);
 }
 
+/// On Linux 7.3, the last retransmission of such a socket was 53 s after the first attempt, and it was gone after 106 s.
+#[test]
+fn closing_a_socket_does_not_extend_its_retransmissions() {
+    for (healed_after_s, received) in [(45, vec![0]), (80, Vec::new())] {
+        let mut harness = Harness::new(2, Span::from_ms(1));
+        let conn = harness.open(0, 1);
+        let start = harness.sim.now().as_ms();
+        let rule = harness.sim.add_rule(Rule::new(vec![HostId(0)], vec![HostId(1)], RuleEffect::Cut));
+        harness.send(0, conn, 0..1);
+        harness.run_to(start + 30_000);
+        harness.act(0, Effect::Close(conn));
+        harness.run_to(start + healed_after_s * 1_000);
+        harness.sim.remove_rule(rule);
+        harness.run_to(start + 400_000);
+        assert_eq!(harness.received(1), received, "{healed_after_s} s");
+    }
+}
+
 #[test]
 fn a_healthy_stream_costs_one_event_a_message() {
     let mut harness = Harness::new(2, Span::from_ms(10));
