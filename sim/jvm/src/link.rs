@@ -74,6 +74,7 @@ impl Commands {
             commands.text(logger);
             commands.0.push(*level as u8);
         }
+        commands.long(logging.and_then(|it| it.threads_at).map_or(u64::MAX, Instant::as_ns));
         commands
     }
 

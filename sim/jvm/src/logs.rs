@@ -3,6 +3,8 @@
 use std::cell::RefCell;
 use std::path::PathBuf;
 
+use faultline_types::time::Instant;
+
 /// The least severe level that a logger writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Level {
@@ -21,6 +23,8 @@ pub struct Logging {
     pub directory: PathBuf,
     /// The levels of loggers and of their descendants. The empty name is the root.
     pub levels: Vec<(String, Level)>,
+    /// The time for which each unit also gets `UNIT.threads`, with the state and the stack of each thread.
+    pub threads_at: Option<Instant>,
 }
 
 thread_local! {

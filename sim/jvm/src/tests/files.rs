@@ -37,6 +37,17 @@ fn a_power_loss_undoes_the_appends_and_overwrites_since_the_last_fsync() {
 }
 
 #[test]
+fn the_deployer_sees_each_change_of_a_watched_file_and_what_a_power_loss_undoes() {
+    let Some(mut world) = World::new(0, &["FileCases watched"]) else { return };
+    world.run_until(1_000).act(|sim| sim.crash_host(HOST, Loss::Unsynced)).run_until(2_000);
+    let changes =
+        ["Created", "Written(0, [1, 2, 3])", "Cut(2)", "Synced", "Written(2, [4])", r#"Renamed("watched.old")"#];
+    let mut expected = Vec::from(changes.map(|change| format!("watched: {change}")));
+    expected.push("watched.old: Cut(2)".to_owned());
+    assert_eq!(world.lines(0), expected);
+}
+
+#[test]
 fn a_power_loss_may_keep_a_prefix_of_the_writes() {
     let mut logs = BTreeSet::new();
     for seed in 0..16 {

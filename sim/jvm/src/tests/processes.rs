@@ -4,6 +4,7 @@ use std::fs;
 
 use faultline_types::guest::Phase;
 use faultline_types::id::ProcessId;
+use faultline_types::time::{Instant, Span};
 
 use super::world::{World, assert_prints, pool};
 use crate::{Level, Logging, with_logs};
@@ -55,13 +56,16 @@ fn a_program_receives_the_lines_of_its_deployer() {
 fn logs_have_virtual_times_and_do_not_change_the_run() {
     let Some(mut plain) = World::new(0, &["ProcessCases logging"]) else { return };
     let directory = tempfile::tempdir().unwrap();
-    let logging = Logging { directory: directory.path().to_owned(), levels: vec![("a.b".to_owned(), Level::Trace)] };
+    let (levels, threads_at) = (vec![("a.b".to_owned(), Level::Trace)], Some(Instant::ZERO + Span::from_secs(1)));
+    let logging = Logging { directory: directory.path().to_owned(), levels, threads_at };
     let mut logged = with_logs(logging, || World::new(0, &["ProcessCases logging"]).unwrap());
     assert_eq!(plain.run_until(5_000).fingerprint(), logged.run_until(5_000).fingerprint());
 
     let log = fs::read_to_string(directory.path().join("host0.log")).unwrap();
     let lines = Vec::from_iter(log.lines().filter(|line| line.contains("TRACE")));
     assert!(matches!(lines[..], [line] if line.starts_with("2.000") && line.contains("[main] a.b.C: ")), "{log}");
+    let threads = fs::read_to_string(directory.path().join("host0.threads")).unwrap();
+    assert!(threads.starts_with("main waits\n") && threads.contains("ProcessCases.logging"), "{threads}");
 }
 
 #[test]

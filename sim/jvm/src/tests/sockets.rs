@@ -17,6 +17,15 @@ fn a_selector_and_a_blocking_socket_exchange_more_than_a_window_in_order() {
 }
 
 #[test]
+fn only_a_loop_that_gets_equal_responses_is_slowed_down() {
+    for (differ, expected) in [(true, 0..1_000), (false, 4_000..5_000)] {
+        let Some(mut world) = World::new(0, &[&format!("SocketCases retry {differ}")]) else { return };
+        let lines = world.run_until(60_000).timed_lines(0);
+        assert!(matches!(lines[..], [_accepted, (at, "done"), ..] if expected.contains(&at)), "{lines:?}");
+    }
+}
+
+#[test]
 fn a_writer_blocks_while_its_peer_does_not_read() {
     let Some(mut world) = World::new(0, &["SocketCases deaf", "SocketCases flood"]) else { return };
     assert_eq!(world.run_until(60_000).lines(1), ["full after 384 KiB", "exit 0"]);

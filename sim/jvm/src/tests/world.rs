@@ -15,7 +15,7 @@ use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 use crate::jdk::Jdk;
-use crate::{Application, Deployer, Event, Output, Pool, Program, Tuning, Unit, UnitId, data_path, launch};
+use crate::{Application, Deployer, Event, Io, Output, Pool, Program, Tuning, Unit, UnitId, data_path, launch};
 
 const SOURCES: [(&str, &str); 7] = [
     ("Case.java", include_str!("programs/Case.java")),
@@ -59,6 +59,7 @@ impl Deployer for Cases {
             properties: vec![("home".to_owned(), data_path(&format!("host{}", unit.0), ""))],
             commands: self.0[usize::from(unit.0)].split("&&").map(words).collect(),
             dirs: vec!["own".to_owned()],
+            watched: vec!["watched".to_owned()],
         }
     }
 
@@ -70,6 +71,7 @@ impl Deployer for Cases {
                 let disk = if it.had_disk_error { " after a disk error" } else { "" };
                 format!("{:?} in {}{disk}: {}\n{}", it.kind, it.thread, it.message, it.trace)
             }
+            Event::Io(Io::File { path, change }) => format!("{path}: {change:?}"),
             _ => return Ok(()),
         };
         out.observe(ProcessId(unit.0), Observation::Guest { report: Box::new(Report::Event { text: text.into() }) });

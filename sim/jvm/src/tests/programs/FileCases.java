@@ -39,6 +39,18 @@ final class FileCases {
     Thread.sleep(Long.MAX_VALUE);
   }
 
+  /** Changes a file in every way that the deployer can watch, and another that it does not. */
+  static void watched() throws Exception {
+    Files.writeString(file("other"), "unseen");
+    try (FileChannel log = FileChannel.open(file("watched"), CREATE, WRITE)) {
+      log.write(ByteBuffer.wrap(new byte[] {1, 2, 3}));
+      log.truncate(2).force(true);
+      log.write(ByteBuffer.wrap(new byte[] {4}));
+    }
+    Files.move(file("watched"), file("watched.old"));
+    Thread.sleep(Long.MAX_VALUE);
+  }
+
   /** Appends once a second, and deletes the file when the disk is full. */
   static void steady() throws Exception {
     Path path = file("own/log");

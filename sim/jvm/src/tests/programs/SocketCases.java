@@ -63,6 +63,22 @@ final class SocketCases {
     return new Socket("host0", PORT);
   }
 
+  /** Sends requests without a pause, which differ only if the argument is {@code true}. */
+  static void retry() throws Exception {
+    new Thread(() -> Case.sayError(SocketCases::echo)).start();
+    try (Socket socket = connect()) {
+      for (int round = 0; round < 400; round++) {
+        int content = Boolean.parseBoolean(Case.arguments[0]) ? round : 0;
+        ByteBuffer request = ByteBuffer.allocate(12).putInt(8).putInt(round).putInt(content);
+        socket.getOutputStream().write(request.array());
+        if (!Arrays.equals(socket.getInputStream().readNBytes(12), request.array())) {
+          Case.say("wrong response");
+        }
+      }
+      Case.say("done");
+    }
+  }
+
   static void transfer() throws Exception {
     byte[] sent = new byte[Integer.parseInt(Case.arguments[0])];
     new Random().nextBytes(sent);

@@ -32,7 +32,7 @@ final class Commands implements Environment {
   private static final int RESET = 12;
 
   private final Effects effects;
-  private final List<Unit> units = new ArrayList<>();
+  final List<Unit> units = new ArrayList<>();
 
   Commands(Effects effects) {
     this.effects = effects;
@@ -95,7 +95,7 @@ final class Commands implements Environment {
     for (int left = in.getInt(); left > 0; left--) {
       levels.put(text(in), (int) in.get());
     }
-    Logs.reset(names, directory, levels);
+    Logs.reset(names, directory, levels, in.getLong());
   }
 
   private static Program program(ByteBuffer in) {

@@ -50,6 +50,12 @@ final class Connection extends Endpoint {
   /** Null before it connects, and once the engine has forgotten it. */
   private Network network;
 
+  /** Null unless it has connected to a server. */
+  private Repeats repeats;
+
+  /** The response that is held back to slow down a loop, or null. */
+  private byte[] late;
+
   private String error;
   private boolean hasInputEnded;
   private boolean hasOutputEnded;
@@ -82,6 +88,7 @@ final class Connection extends Endpoint {
       return;
     }
     network = own;
+    repeats = new Repeats();
     id = network.add(this);
     network.effects.connect(network.machine, id, peer, target.getPort());
   }
@@ -102,6 +109,30 @@ final class Connection extends Endpoint {
   }
 
   void received(byte[] bytes) {
+    boolean isLoop = repeats != null && repeats.isLoop(bytes);
+    if (!isLoop || late != null) {
+      deliverLate();
+      deliver(bytes);
+      return;
+    }
+    late = bytes;
+    network.machine.process.spawn(
+        "late response",
+        true,
+        () -> {
+          Scheduler.block(Scheduler.afterMillis(Repeats.DELAY / Scheduler.MILLISECOND));
+          deliverLate();
+        });
+  }
+
+  private void deliverLate() {
+    if (late != null && !isClosed) {
+      deliver(late);
+    }
+    late = null;
+  }
+
+  private void deliver(byte[] bytes) {
     unread.add(ByteBuffer.wrap(bytes));
     available += bytes.length;
     changed();
@@ -113,12 +144,14 @@ final class Connection extends Endpoint {
   }
 
   void endInput() {
+    deliverLate();
     hasInputEnded = true;
     changed();
   }
 
   /** Handles the end of the connection in the engine. What has arrived can still be read. */
   void dropped(int reason) {
+    deliverLate();
     network.remove(this);
     network = null;
     error = ERRORS[reason];

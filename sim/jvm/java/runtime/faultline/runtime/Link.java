@@ -79,6 +79,7 @@ public final class Link {
       Scheduler.run(horizon);
     }
 
+    Logs.dumpThreads(commands.units);
     ByteBuffer reply = effects.takeReply();
     if (!isRepetition) {
       // The engine may read the logs as soon as it has its last reply.

@@ -18,6 +18,7 @@ import jdk.internal.faultline.Failure;
 import jdk.internal.faultline.Incidents;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Scheduler;
+import jdk.internal.faultline.ThreadDumps;
 
 /**
  * The log of each unit, with true virtual times. INFO is enabled even if no log is kept, so that
@@ -39,10 +40,13 @@ public final class Logs {
   private static OutputStream[] files = {};
   private static boolean isDirty;
 
+  /** The true time for which the threads are dumped, or -1. */
+  private static long threadsAt = -1;
+
   private Logs() {}
 
   /** Begins the logs of a run. An empty path means that none are kept. */
-  static void reset(List<String> names, String path, Map<String, Integer> wanted)
+  static void reset(List<String> names, String path, Map<String, Integer> wanted, long dumpAt)
       throws IOException {
     for (OutputStream file : files) {
       if (file != null) {
@@ -52,6 +56,7 @@ public final class Logs {
     files = new OutputStream[names.size()];
     directory = path.isEmpty() ? null : new File(path);
     levels = wanted;
+    threadsAt = dumpAt;
     if (directory != null) {
       for (String name : names) {
         Files.deleteIfExists(file(name).toPath());
@@ -160,6 +165,20 @@ public final class Logs {
       isDirty = true;
     } catch (IOException error) {
       throw Failure.abort("cannot write " + file(machine.name) + ": " + error.getMessage(), null);
+    }
+  }
+
+  /**
+   * Writes {@code UNIT.threads} if no thread would run before the wanted time. An earlier input may
+   * still wake one, and the next call then replaces the file.
+   */
+  static void dumpThreads(List<Unit> units) throws IOException {
+    if (Scheduler.now() > threadsAt || Scheduler.nextWake() < threadsAt) {
+      return;
+    }
+    for (Unit unit : units) {
+      File dump = new File(directory, unit.machine.name + ".threads");
+      Files.writeString(dump.toPath(), ThreadDumps.of(unit.machine));
     }
   }
 

@@ -36,7 +36,7 @@ final class Deadlocks {
   }
 
   /** Returns the thread that has the lock which a thread waits for, or null. */
-  private static Fiber awaitedOwner(Fiber fiber) {
+  static Fiber awaitedOwner(Fiber fiber) {
     if (fiber.wanted != null) {
       return fiber.process.monitors.holder(fiber.wanted);
     }
