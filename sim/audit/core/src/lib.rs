@@ -70,7 +70,7 @@ use serde::Serialize;
 
 use self::analysis::Analysis;
 use self::failure::{Failure, Kind};
-pub use self::matrix::{Matrix, Measured};
+pub use self::matrix::{Matrix, Measured, rerun_goal};
 use self::subject::Subject;
 pub(crate) use self::tuning::remedies;
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use faultline_report::result::Finding;
 use faultline_report::result::answer::{NamedCause, Status};
 use faultline_report::result::scorecard::{MoreMetrics, Scorecard};
+use faultline_scenario::Scenario;
 use faultline_types::time::Span;
 use serde::Serialize;
 
@@ -74,9 +75,7 @@ impl Matrix {
             if outcome.status == Status::Fail {
                 attribute(outcome, failure, &[]);
             }
-            for text in outcome.causes.iter_mut().map(|cause| &mut cause.text).chain([&mut outcome.headline]) {
-                *text = sample.translate(text);
-            }
+            translate(outcome, &sample);
 
             // The one simulated one-way cut stands for that of every site.
             let stands_for = |weakness: &Weakness| {
@@ -154,5 +153,36 @@ impl Matrix {
         let mut rows = (0..self.outcomes.len())
             .filter(|row| self.losses[*row].is_some_and(|loss| weakness.losses.contains(&loss)));
         rows.find_map(|row| Some((&self.outcomes[row], self.classes[row].iter().find(shows)?.1.seed)))
+    }
+}
+
+/// Runs the failures that the goal covers, after `prepare` has changed each scenario. The inner error is that of `prepare`.
+///
+/// # Errors
+/// The executor was interrupted.
+pub fn rerun_goal(
+    audit: &Audit<'_>,
+    subject: &Subject,
+    analysis: &Analysis,
+    prepare: &dyn Fn(&mut Scenario) -> Result<(), String>,
+) -> Result<Result<Matrix, String>, Interrupted> {
+    let sample = Sample::of(subject, analysis);
+    let mut failures = sample.failures(subject, audit.goal);
+    failures.retain(|failure| audit.goal.survive.contains(&failure.kind));
+    if let Err(why) = failures.iter_mut().try_for_each(|failure| prepare(&mut failure.scenario)) {
+        return Ok(Err(why));
+    }
+
+    let mut matrix = Matrix::run(audit, &sample, &failures, &|_| audit.seeds.clone().collect())?;
+    for outcome in &mut matrix.outcomes {
+        translate(outcome, &sample);
+    }
+    Ok(Ok(matrix))
+}
+
+/// Replaces the sample's names in an outcome with those of the cluster.
+fn translate(outcome: &mut Outcome, sample: &Sample) {
+    for text in outcome.causes.iter_mut().map(|cause| &mut cause.text).chain([&mut outcome.headline]) {
+        *text = sample.translate(text);
     }
 }

@@ -232,7 +232,7 @@ impl Report {
 
         let is_allowing = self.clusters.iter().any(|cluster| cluster.missed().next().is_some());
         is_allowing
-            && self.clusters.iter().all(|cluster| self.accepts(cluster))
+            && self.clusters.iter().all(|cluster| self.accepts(cluster) && cluster.worse_on_kafka().is_empty())
             && self.missed_failover().is_none()
             && self.overload().is_none()
     }

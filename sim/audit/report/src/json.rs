@@ -12,6 +12,7 @@ use faultline_types::options::OptionValue as _;
 use serde_json::{Value, json};
 
 use super::capacity::Replication;
+use super::confirm::Confirmation;
 use super::report::{Cluster, Report};
 
 /// Returns the lines of a complete audit.
@@ -67,6 +68,7 @@ fn of_cluster(cluster: &Cluster, is_withheld: bool) -> Vec<Value> {
         line["type"] = json!("failure");
         line["emergency"] = json!(cluster.emergencies.iter().find(|emergency| emergency.failure == outcome.failure));
     }
+    lines.extend(cluster.confirmation.iter().map(Confirmation::json));
 
     lines.extend(cluster.analysis.findings.iter().map(|weakness| of_weakness(cluster, weakness)));
     if !is_withheld {

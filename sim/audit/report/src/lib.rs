@@ -6,6 +6,7 @@
 mod assumed;
 mod capacity;
 pub mod catalog;
+mod confirm;
 mod diagnostics;
 mod emergency;
 mod facts;
@@ -36,6 +37,7 @@ use faultline_scenario::census::Census;
 use faultline_types::time::Span;
 
 pub use self::capacity::Traffic;
+pub use self::confirm::Release;
 pub use self::diagnostics::{Diagnostic, cause_place};
 pub use self::instructions::Files;
 pub use self::report::{Report, Rows};

@@ -17,6 +17,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::census::Unread;
 
 use super::capacity::{Replication, Traffic};
+use super::confirm::Confirmation;
 use super::mirrors::Failover;
 use super::policy::Policy;
 use faultline_audit_core::advice::Instructions;
@@ -88,6 +89,8 @@ pub(super) struct Cluster {
     pub(super) emergencies: Vec<Emergency>,
     /// If it is in a single site: its audit with the goal of surviving the loss of any host.
     pub(super) hosts: Option<Box<Report>>,
+    /// Its results on Kafka's own code, if the user has given its jars.
+    pub(super) confirmation: Option<Confirmation>,
 }
 
 impl Report {
@@ -133,15 +136,18 @@ pub(super) fn is_excused(outcome: &Outcome) -> bool {
 
 impl Cluster {
     pub(super) fn meets_goal(&self) -> bool {
-        self.unread.is_empty() && self.analysis.misses().next().is_none() && meets_goal(&self.matrix.outcomes)
+        self.unread.is_empty()
+            && self.analysis.misses().next().is_none()
+            && meets_goal(&self.matrix.outcomes)
+            && self.worse_on_kafka().iter().all(|outcome| outcome.meets_goal != Some(false))
     }
 
     pub(super) fn missed(&self) -> impl Iterator<Item = &Outcome> {
-        self.matrix.outcomes.iter().filter(|outcome| outcome.meets_goal == Some(false))
+        self.matrix.outcomes.iter().chain(self.worse_on_kafka()).filter(|outcome| outcome.meets_goal == Some(false))
     }
 
     pub(super) fn violated(&self) -> impl Iterator<Item = &Outcome> {
-        self.matrix.outcomes.iter().filter(|outcome| outcome.status == Status::Fail)
+        self.matrix.outcomes.iter().chain(self.worse_on_kafka()).filter(|outcome| outcome.status == Status::Fail)
     }
 
     /// Returns the rest of the headline `CANNOT JUDGE`, if the verdict depends on something unread.

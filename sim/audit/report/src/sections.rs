@@ -60,6 +60,12 @@ impl Report {
             notes += "; writes include those to Kafka's internal topics";
         }
         let mut all = vec![table(&format!("Failures ({notes})"), &cluster.matrix)];
+        if let Some(confirmation) = &cluster.confirmation {
+            all.push(table(&format!("Failures on {}", confirmation.release), &confirmation.current));
+            if let Some(fixed) = &confirmation.fixed {
+                all.push(table(&format!("Failures on {} with the fix", confirmation.release), fixed));
+            }
+        }
         if is_full || cluster.meets_goal() || cluster.analysis.layout.sites.len() == 1 {
             let mut warnings =
                 self.weaknesses(cluster, |weakness| !weakness.misses_goal && weakness.problem != Problem::Bootstrap);

@@ -134,6 +134,7 @@ fn cluster(all: &Scenario, id: ClusterId, mut census: Census, request: &Request)
         side_effects: Default::default(),
         emergencies: Vec::new(),
         hosts: None,
+        confirmation: None,
     })
 }
 

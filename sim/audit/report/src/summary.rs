@@ -200,6 +200,7 @@ impl Report {
             self.remarks.iter().filter(|remark| remark.contains(faultline_import::MIRRORS_NOTHING)).cloned();
         vec![
             ("Simulated", totals),
+            ("On jars", self.confirmations()),
             ("Denied", denied),
             ("Failover", self.failovers.iter().map(Failover::text).collect()),
             ("Mirror", lags.chain(idle_mirrors).collect()),
@@ -237,6 +238,7 @@ impl Report {
         let limits = self.scenario.not_simulated().into_iter().filter(affects_failover).map(|entry| entry.to_string());
         vec![
             ("Fix", fixes),
+            ("On jars", self.confirmed_changes()),
             ("Needs", self.lines(|cluster| cluster.of_hosts().unwrap_or(cluster).instructions.needs.clone())),
             ("Price", self.lines(|cluster| cluster.of_hosts().unwrap_or(cluster).side_effects.price())),
             ("Site fix", self.lines(Cluster::site_fixes)),

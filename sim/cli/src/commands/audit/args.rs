@@ -21,10 +21,14 @@ use crate::options::{gate, repeat};
 const MAX_SEEDS: u64 = 1_000;
 /// The default cluster for an application.
 const APPLICATION_SCENARIO: &str = "three-zones";
+/// The help of `--kafka-jars`.
+const JARS: &str = "Audit the cluster as this release of Kafka, and repeat the goal's failures and the recommended change on \
+                    its own code. JARS is a release from 2.8, such as 3.9.1, or a `libs` directory. Needs Linux and JDK 25";
 
 /// Arguments of `sim audit`.
 #[derive(Debug, Args)]
 #[command(args = AuditOptions::all())]
+#[command(arg = crate::options::kafka_jars::flag().help(JARS))]
 pub struct AuditArgs {
     /// A built-in scenario, a scenario file or a reassignment plan. The cluster is audited in the state that its steps
     /// leave; its faults and expectations are not used. Default: the cluster in `faultline.yaml`, or for an application `three-zones`.

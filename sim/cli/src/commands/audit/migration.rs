@@ -27,7 +27,7 @@ pub(super) fn audit(
     let planned = Planned::new(input, request, &options.controller_sites).map_err(Failure::Input)?;
     let failures = planned.failures();
     if let Some(wanted) = &args.show {
-        return show(&failures, wanted);
+        return show(&failures, wanted, None);
     }
     let work = start(&failures, args)?;
     let report = planned.simulate(&work);

@@ -3,6 +3,7 @@
 mod application;
 mod args;
 mod capacity;
+mod jars;
 mod migration;
 
 use std::io::Write;
@@ -10,15 +11,17 @@ use std::path::Path;
 
 use faultline_analysis::released;
 use faultline_audit::settle::{SETTLE_ALL, Settlement};
-use faultline_audit::{Error, Input, Pool, Report, Request, json, page, text};
+use faultline_audit::{Error, Input, Pool, Release, Report, Request, json, page, text};
 use faultline_audit_core::failure::{Failure as StandardFailure, HOST_LOST};
 use faultline_audit_core::{Goal, Interrupted};
+use faultline_report::hosted;
 use faultline_report::html::Command;
 use faultline_report::text::command::command;
 use faultline_scenario::not_simulated::first_few;
 
 pub use self::args::AuditArgs;
 pub(crate) use self::args::AuditOptions;
+use self::jars::OnJars;
 use super::fuzz::wants_annotations;
 use crate::campaign::{self, Work};
 use crate::options::args::Format;
@@ -48,6 +51,9 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
     }];
     if let Some(id) = unmeasured.iter().find(|id| invocation.typed.has(id)) {
         return Err(Failure::Input(format!("--{}: only the audit of a cluster has this gate", id.replace('_', "-"))));
+    }
+    if invocation.jars.given().is_some() && (is_application || options.migration) {
+        return Err(Failure::Input("--kafka-jars: only the audit of a cluster runs on Kafka's own code".to_owned()));
     }
     let chosen = choose(args, options, invocation)?;
     if is_application {
@@ -83,6 +89,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
         mirror.lag.time = None;
     }
     gate::bound_mirrors(&mut scenario, invocation.max_mirror_lag)?;
+    let on_jars = OnJars::new(&mut scenario, campaign::threads(args.jobs), invocation);
     let input = Input { title, scenario, censuses, remarks: remarks.clone() };
     if options.migration {
         return migration::audit(input, &words, &request, args, options, invocation);
@@ -92,12 +99,12 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
     report.budget = crate::output::reruns::budget(report.budget)?;
     let failures = report.failures();
     if let Some(wanted) = &args.show {
-        return show(&Vec::from_iter(failures.into_iter().chain(report.assumed_failures())), wanted);
+        return show(&Vec::from_iter(failures.into_iter().chain(report.assumed_failures())), wanted, on_jars.as_ref());
     }
     report.check_goal().map_err(Failure::Input)?;
     let work = start(&failures, args)?;
     let mut out = output::report(args.format);
-    let result = simulate(&mut report, args, options, &work, &mut out, invocation);
+    let result = simulate(&mut report, (args, options), on_jars.as_ref(), &work, &mut out, invocation);
     if let Some(interrupted) = work.end() {
         return Ok(interrupted);
     }
@@ -143,7 +150,10 @@ fn choose(args: &AuditArgs, options: &AuditOptions, invocation: &Invocation) -> 
     let mut chosen = match (args.cluster.choose_live(&options.live, invocation)?, plan) {
         (Some(live), Some(plan)) => plan.apply(live, &args.cluster, invocation)?,
         (Some(live), None) => live,
-        (None, _) => args.cluster.choose_own(args.scenario.as_deref(), "stretch-cluster", invocation)?,
+        (None, _) => {
+            let default = invocation.jars.default_scenario("stretch-cluster");
+            args.cluster.choose_own(args.scenario.as_deref(), default, invocation)?
+        }
     };
     crate::guests::refuse(&chosen.scenario, "audit", "it tunes a cluster for simulated producers; use `fuzz`")?;
     chosen.remarks.retain(|remark| !released::refers_to_audit(remark));
@@ -151,12 +161,16 @@ fn choose(args: &AuditArgs, options: &AuditOptions, invocation: &Invocation) -> 
 }
 
 /// Prints the scenario of one failure.
-fn show(failures: &[(String, StandardFailure)], wanted: &str) -> Result<Exit, Failure> {
+fn show(failures: &[(String, StandardFailure)], wanted: &str, on_jars: Option<&OnJars<'_>>) -> Result<Exit, Failure> {
     let Some((_, failure)) = failures.iter().find(|(name, _)| name == wanted) else {
         let names = Vec::from_iter(failures.iter().map(|(name, _)| name.as_str()));
         return Err(Failure::Input(format!("--show {wanted}: expected one of {}", names.join(", "))));
     };
-    write!(output::stdout(), "{}", failure.scenario.to_yaml())?;
+    let mut scenario = failure.scenario.clone();
+    if let Some(on_jars) = on_jars {
+        on_jars.mark(&failure.scenario.cluster_name, &mut scenario);
+    }
+    write!(output::stdout(), "{}", scenario.to_yaml())?;
     Ok(Exit::Clean)
 }
 
@@ -171,8 +185,8 @@ fn start(failures: &[(String, StandardFailure)], args: &AuditArgs) -> Result<Wor
 /// Completes the report, and prints each part of the first screen as soon as it is known.
 fn simulate(
     report: &mut Report,
-    args: &AuditArgs,
-    options: &AuditOptions,
+    (args, options): (&AuditArgs, &AuditOptions),
+    on_jars: Option<&OnJars<'_>>,
     work: &Work,
     out: &mut impl Write,
     invocation: &Invocation,
@@ -186,12 +200,21 @@ fn simulate(
         print(text::opening(report))?;
     }
     report.simulate(work)?;
+    let host = |cluster: &str, failure: &mut _| on_jars.map_or(Ok(()), |jars| jars.host(cluster, failure));
+    let release = on_jars.map(|it| Release { version: &it.jars.version, host: &host });
+    if let Some(release) = release {
+        report.confirm(release, work)?;
+    }
     if !is_early {
         print(text::opening(report))?;
     }
     print(text::simulated(report, is_early))?;
     let with_emergencies = options.emergency || matches!(args.format, Format::Json) && !options.goal_only;
-    Ok(report.recommend(&args.cluster.editable(args.scenario.as_deref(), invocation)?, with_emergencies, work)?)
+    report.recommend(&args.cluster.editable(args.scenario.as_deref(), invocation)?, with_emergencies, work)?;
+    if let Some(release) = release {
+        report.confirm_changes(release, work)?;
+    }
+    Ok(())
 }
 
 impl From<Error> for Failure {
@@ -234,6 +257,7 @@ fn same_audit(chosen: &[String], invocation: &Invocation) -> Vec<String> {
         invocation.typed.options::<Changes>(&[]),
         invocation.typed.options::<capacity::LoadArgs>(&[]),
         invocation.typed.options::<gate::GateArgs>(&[]),
+        hosted::flags().into_iter().map(str::to_owned).collect(),
     ]
     .concat()
 }
