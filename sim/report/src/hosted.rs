@@ -3,10 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use faultline_analysis::checks::checker::CheckResults;
+use faultline_analysis::checks::checker::{CheckResults, in_order};
 use faultline_analysis::checks::exception::Exception;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::Event;
+use faultline_invariants::Family;
 use faultline_scenario::Scenario;
 use faultline_scenario::extras::kafka_code;
 use faultline_scenario::hosted::whole;
@@ -150,7 +151,7 @@ impl Code {
         if described.whole {
             described.programs = programs(scenario);
             described.changed = changes(scenario, release);
-            described.not_checked.push("what was not observed, such as the state inside a server");
+            described.not_checked.push("the state that is only in a server's memory");
         } else {
             described.not_checked.push("disk space");
             if code.replication {
@@ -244,6 +245,16 @@ pub(crate) fn stack_trace(results: &CheckResults) -> Vec<String> {
     // On whole Kafka the first line is no exception, but the headline's words.
     let has_summary = !what.contains(" threw ");
     trace.lines().skip(has_summary.into()).map(|line| line.replace('\t', "  ")).collect()
+}
+
+/// Returns whether a run of Kafka's own code has lost records only before a violation that is not about those records.
+pub(crate) fn has_earlier_loss(scenario: &Scenario, timeline: &[Line], results: &CheckResults) -> bool {
+    let violations = in_order(results);
+    let Some((_, violation)) = violations.first().filter(|_| is_hosted(scenario)) else { return false };
+    let losses = timeline.iter().filter(|line| matches!(line.event, Event::RecordsMissing { .. }));
+    // Clients notice a loss long after it has happened.
+    Family::of(violation.law) != Family::Clients
+        && losses.map(|line| line.until).max().is_some_and(|at| at < violation.at)
 }
 
 /// Returns a sentence for each kind of exception that whole Kafka has logged, and that no fault explains.

@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use clap::Args;
-use faultline_report::explain::{Explanation, MAX_FAULTS, Needed};
+use faultline_report::explain::{Explanation, MAX_FAULTS, Needed, mystery};
 use faultline_report::recording::divergence::Comparison;
 use faultline_report::rerun::Budget;
 use faultline_report::text;
@@ -71,10 +71,11 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
 
     let mut log = KafkaLog::new(&plan, invocation)?;
     let mut explanation = log.collect(|| Explanation::run(&plan, &gates, print::finish));
-    let saved_log = log.save(match &source {
+    let replay = match &source {
         Source::Recording(file) => Some(file.path.as_ref()),
         Source::Scenario(..) => None,
-    });
+    };
+    let mut saved_log = log.save(replay);
     let Explanation { finished, checkpoints, result, .. } = &explanation;
     let page = match &source {
         Source::Recording(file) => {
@@ -99,7 +100,14 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
     let mut out = output::report(Format::Text);
     write!(out, "{}", explanation.head())?;
     out.flush()?;
-    let traces = explanation.trace();
+    log.mystery = mystery(&explanation);
+    let traces = if log.mystery.is_some() {
+        let traces = log.collect(|| explanation.trace());
+        saved_log = log.save(replay);
+        traces
+    } else {
+        explanation.trace()
+    };
     reruns::print_causes(
         (source.origin(), &plan, &explanation.finished),
         &mut explanation.result,
@@ -111,6 +119,7 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
 
     let (needed, interrupted) = needed(&explanation, plan.schedule.faults.len(), args.jobs)?;
     write!(out, "{}", explanation.faults_and_events(&traces, needed.as_ref()))?;
+    write!(out, "{}", log.excerpt(explanation.finished.start)?)?;
     write!(out, "\nWhat next\n{}", text::next_step("HTML report", &page))?;
     if let Some(saved) = saved_log {
         write!(out, "{}", text::next_step(log.label(), &saved))?;

@@ -1,6 +1,7 @@
 //! The sections of `sim explain`: the stories of a run, the path of one affected record, and the faults that it needs.
 
 mod events;
+mod mystery;
 mod necessary;
 mod paths;
 
@@ -18,6 +19,7 @@ use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 
+pub use self::mystery::{Mystery, mystery};
 pub use self::necessary::{MAX_FAULTS, Needed};
 use crate::Finish;
 use crate::hosted::{self, Code};

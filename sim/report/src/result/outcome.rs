@@ -101,12 +101,11 @@ impl RunReport {
             }
         }
 
-        let is_whole = self.result.code.as_ref().is_some_and(crate::hosted::Code::is_whole);
         if impact.clusters.is_empty() {
-            out.push_str(&numbers::metrics("", &impact.summary, &finished.judgement, Some((impact, 0)), is_whole));
+            out.push_str(&numbers::metrics("", &impact.summary, &finished.judgement, Some((impact, 0))));
         }
         for (index, ((name, results), summary)) in finished.clusters.iter().zip(&impact.clusters).enumerate() {
-            out.push_str(&numbers::metrics(&format!(" of {name}"), summary, results, Some((impact, index)), is_whole));
+            out.push_str(&numbers::metrics(&format!(" of {name}"), summary, results, Some((impact, index))));
         }
         out.push_str(&self.compaction.text());
 

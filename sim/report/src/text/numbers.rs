@@ -22,17 +22,11 @@ const SLOWEST: usize = 3;
 /// Formats the metrics that need no [`Impact`]. If there are several clusters, `of` is a suffix that names the cluster,
 /// such as ` of east`.
 pub fn figures(of: &str, summary: &Summary, results: &CheckResults) -> String {
-    metrics(of, summary, results, None, false)
+    metrics(of, summary, results, None)
 }
 
 /// Formats the metrics of one cluster. `impact` holds the impact of the whole run and the index of this cluster.
-pub(crate) fn metrics(
-    of: &str,
-    summary: &Summary,
-    results: &CheckResults,
-    impact: Option<(&Impact, usize)>,
-    is_whole_kafka: bool,
-) -> String {
+pub(crate) fn metrics(of: &str, summary: &Summary, results: &CheckResults, impact: Option<(&Impact, usize)>) -> String {
     let counts = &summary.counts;
     let until = if results.ended_early { " to where the run stopped" } else { "" };
     let mut out = format!("\nMetrics{of} (from the end of the warm-up{until})\n");
@@ -59,9 +53,7 @@ pub(crate) fn metrics(
     row("transactions", of_transactions.map_or_else(String::new, transactions::counts));
     row(
         "LSO stall",
-        impact.map_or_else(String::new, |(impact, cluster)| {
-            transactions::longest_stall(&impact.transactions, cluster, is_whole_kafka)
-        }),
+        impact.map_or_else(String::new, |(impact, cluster)| transactions::longest_stall(&impact.transactions, cluster)),
     );
 
     // The wire does not show how long a record waited inside a real client, so these would look too good.

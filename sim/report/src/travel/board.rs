@@ -35,7 +35,7 @@ pub struct Board {
     partitions: BTreeMap<(ClusterId, TopicPartition), ReplicaSet>,
     paused: BTreeMap<ProcessId, Instant>,
     guests: GuestBoard,
-    /// Whether the servers are only polled, so that their offsets and zxids are unknown.
+    /// Whether ZooKeeper's servers are only polled for their roles.
     is_polled: bool,
 }
 
@@ -218,12 +218,8 @@ impl Board {
     fn partitions(&self, out: &mut String) {
         let name = |id: &ProcessId| self.deployment.name(*id).to_owned();
         for (&(cluster, partition), state) in self.partitions.iter().take(MAX_LINES) {
-            let mut leaders: Vec<_> =
+            let leaders: Vec<_> =
                 state.leaders.iter().map(|(epoch, who)| format!("{} (epoch {epoch})", name(who))).collect();
-            // A poll shows that an epoch has begun, but not that its leader has resigned.
-            if self.is_polled {
-                leaders.drain(..leaders.len().saturating_sub(1));
-            }
             let leaders = if leaders.is_empty() { "no leader".to_owned() } else { leaders.join(" and ") };
             let isr: Vec<_> = state.isr.iter().map(ToString::to_string).collect();
             let replicas: Vec<_> = state
@@ -231,12 +227,12 @@ impl Board {
                 .iter()
                 .map(|(who, offsets)| format!("{} {}/{}", name(who), offsets.leo, offsets.high_watermark))
                 .collect();
-            let offsets = if self.is_polled { String::new() } else { format!("; LEO/HW {}", replicas.join(", ")) };
             let _ = writeln!(
                 out,
-                "  partition    {}: {leaders}, ISR {}{offsets}",
+                "  partition    {}: {leaders}, ISR {}; LEO/HW {}",
                 partition_name(cluster, partition, &self.topics, &self.deployment),
-                isr.join(",")
+                isr.join(","),
+                replicas.join(", ")
             );
         }
         if self.partitions.len() > MAX_LINES {

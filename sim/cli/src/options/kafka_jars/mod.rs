@@ -82,7 +82,7 @@ impl KafkaJars {
         }
         check_flags(invocation)?;
         found.is_offline = invocation.is_offline;
-        found.is_campaign = ["fuzz", "shrink"].contains(&invocation.typed.subcommand());
+        found.is_campaign = invocation.typed.subcommand() == "fuzz";
 
         let values = Vec::from_iter(paths.iter().map(PathBuf::from));
         let jars = Jars::find(&values, found.fetching()).map_err(|error| bad_set_up(&error))?;

@@ -21,7 +21,7 @@ impl CampaignLogs {
         repeats::wrap_failures(Box::new(move |seed, repeat| {
             let directory = directory_of(&root, seed);
             match fs::create_dir_all(&directory) {
-                Ok(()) => with_logs(Logging { directory, levels: Vec::new() }, repeat),
+                Ok(()) => with_logs(Logging { directory, levels: Vec::new(), threads_at: None }, repeat),
                 Err(error) => {
                     warn(LOGS, &error.into());
                     repeat();

@@ -3,6 +3,7 @@
 //! Whole Kafka has a log for each process, in a directory. The adapters have one log for all.
 
 mod campaign;
+mod excerpt;
 
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -14,8 +15,10 @@ use faultline_hosted::with_kafka_log;
 use faultline_jvm::scratch::Scratch;
 use faultline_jvm::{Level, Logging, lock, with_logs};
 use faultline_record::file::write_whole;
+use faultline_report::explain::Mystery;
 use faultline_report::hosted::{is_whole, logs_next_to as next_to};
 use faultline_report::plan::Plan;
+use faultline_types::time::Instant;
 
 pub(crate) use self::campaign::CampaignLogs;
 use crate::options::invocation::Invocation;
@@ -69,6 +72,8 @@ pub(crate) struct KafkaLog {
     named: Option<PathBuf>,
     /// The directory for a run that has no replay file.
     fallback: PathBuf,
+    /// The period that the next run is to throw light on.
+    pub(crate) mystery: Option<Mystery>,
 }
 
 impl KafkaLog {
@@ -85,6 +90,7 @@ impl KafkaLog {
             levels,
             named: invocation.typed.values(DIRECTORY).pop().map(PathBuf::from),
             fallback: format!("{}-{}.logs", plan.scenario.name, plan.seeds.faults).into(),
+            mystery: None,
         })
     }
 
@@ -98,9 +104,19 @@ impl KafkaLog {
 
         let rescued = self.named.as_ref().unwrap_or(&self.fallback);
         *lock(&UNFINISHED) = Some((scratch.path.clone(), rescued.clone()));
-        let result = with_logs(Logging { directory: scratch.path.clone(), levels: self.levels.clone() }, work);
+        let threads_at = self.mystery.as_ref().map(|mystery| mystery.until);
+        let result =
+            with_logs(Logging { directory: scratch.path.clone(), levels: self.levels.clone(), threads_at }, work);
         *lock(&UNFINISHED) = None;
         result
+    }
+
+    /// Formats the lines and threads that concern the mystery, if there is one. Times count from `start`.
+    pub(crate) fn excerpt(&self, start: Instant) -> std::io::Result<String> {
+        let Some((scratch, mystery)) = self.scratch.as_ref().zip(self.mystery.as_ref()) else {
+            return Ok(String::new());
+        };
+        excerpt::excerpt(&scratch.path, mystery, start)
     }
 
     /// Returns the label of the saved logs in a report.
@@ -116,7 +132,7 @@ impl KafkaLog {
         let saved = match &self.scratch {
             Some(scratch) => {
                 let usual = replay.map(next_to);
-                let asked = (!self.levels.is_empty()).then(|| self.fallback.clone());
+                let asked = (!self.levels.is_empty() || self.mystery.is_some()).then(|| self.fallback.clone());
                 copy_logs(&scratch.path, &self.named.clone().or(usual).or(asked)?)
             }
             None if self.text.is_empty() => return None,

@@ -182,12 +182,11 @@ pub(crate) fn counts(counts: &TransactionCounts) -> String {
 }
 
 /// Formats the longest stall of a last stable offset in the cluster with this index; empty without transactions.
-pub(crate) fn longest_stall(impact: &TransactionImpact, cluster: usize, is_whole_kafka: bool) -> String {
+pub(crate) fn longest_stall(impact: &TransactionImpact, cluster: usize) -> String {
     let stalls = impact.lso_stalls.iter().filter(|stall| usize::from(stall.cluster.0) == cluster);
     match stalls.map(LsoStall::duration).max() {
         Some(longest) => format!("the last stable offset stalled for up to {}", about(longest)),
         None if impact.counts.get(cluster).is_none_or(|counts| counts.all() == 0) => String::new(),
-        None if is_whole_kafka => "none seen; only a read_committed consumer shows one".to_owned(),
         None => "none".to_owned(),
     }
 }

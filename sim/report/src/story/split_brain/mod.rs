@@ -133,12 +133,12 @@ impl<'a> SplitBrains<'a> {
         if self.paused_since(overlap).is_some() {
             return Some(("paused", self.unawareness(overlap)));
         }
-        // The other mechanisms differ in the state of a session, which whole Kafka does not show.
-        if is_whole(self.scenario) {
-            return None;
-        }
         if self.expiry(overlap).is_some_and(|expiry| expiry.resigned.is_some()) {
             return Some(("expired-without-quorum", self.election(overlap)));
+        }
+        // The other mechanisms differ in the state of a ZooKeeper client, which whole Kafka does not show.
+        if is_whole(self.scenario) {
+            return None;
         }
 
         let id = match self.session_state(overlap.stale, overlap.from) {
@@ -191,11 +191,6 @@ impl<'a> SplitBrains<'a> {
             [false, false] => {}
         }
 
-        if is_whole(self.scenario) {
-            return format!(
-                "{new} created /controller again. The expiry of sessions is not observed; see ZooKeeper's logs."
-            );
-        }
         let Some(Expiry { leader, at, timeout, resigned }) = self.expiry(overlap) else {
             return format!("{new} found no /controller znode, although ZooKeeper had not expired {stale}'s session.");
         };

@@ -63,6 +63,8 @@ pub struct Summary<'a> {
     finished: &'a Finished,
     incidents: Vec<Incident>,
     logged_errors: Vec<String>,
+    /// Whether Kafka's own code has violated an invariant after all losses, which therefore did not fail the run.
+    has_earlier_loss: bool,
 }
 
 /// The consequence that a headline states.
@@ -77,7 +79,8 @@ impl<'a> Summary<'a> {
     /// Creates the summary of a finished run with its timeline.
     pub fn new(plan: &'a Plan, finished: &'a Finished, timeline: &[Line]) -> Self {
         let logged_errors = hosted::logged_errors(&plan.scenario, timeline, &finished.judgement);
-        Self { plan, finished, incidents: incidents::of(plan, timeline), logged_errors }
+        let has_earlier_loss = hosted::has_earlier_loss(&plan.scenario, timeline, &finished.judgement);
+        Self { plan, finished, incidents: incidents::of(plan, timeline), logged_errors, has_earlier_loss }
     }
 
     /// Formats the first line: the status, the consequence and the faults behind it.
@@ -126,6 +129,9 @@ impl<'a> Summary<'a> {
         if has_separate_violation {
             // Before the limit, the mark would read as if that outage had never ended. The violation's row has it.
             marks.take(Mark::NoRecovery);
+        }
+        if self.has_earlier_loss && !has_separate_violation {
+            marks.take(Mark::DataLoss);
         }
         let text = if marks.is_empty() { self.capitalised(&text) } else { marks.before(&text) };
         text + "."
@@ -450,6 +456,7 @@ impl<'a> Summary<'a> {
 
         if failed.is_none()
             && self.completed_failover(result).is_none()
+            && !self.has_earlier_loss
             && let Some(loss) = loss
         {
             let symptom = if violation.is_some() { Symptom::Violation } else { Symptom::LostRecords };
