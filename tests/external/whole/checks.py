@@ -1,6 +1,7 @@
 """Check what a user of whole Kafka relies on. The arguments name the checks; the default is all of them."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -10,12 +11,12 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from common import JARS, LIGHT, ROOT, SIM, expect
+from common import JARS, LIGHT, RELEASES, SIM, expect, patch
 
 WAN = ("fuzz", "wan-cut-two-controllers", "--keep-configuration", "--profile=wan", "--topics=1", "--rate=10")
 KILL = ("--fault=kill broker1 for 10s", *LIGHT)
 LOGS = "--kafka-logs=logs"
-RELEASE = Path(os.environ["XDG_CACHE_HOME"]) / "faultline/releases/kafka-3.9.1"
+RELEASE = RELEASES / "kafka-3.9.1"
 
 
 def split_brain(work: Path) -> None:
@@ -70,12 +71,60 @@ def incidents(work: Path) -> None:
         (fetcher, "Runtime.getRuntime().halt(7);", 1, "exited with status 7"),
         (apis, mistake, 0, "logged java.lang.IllegalStateException: planted"),
     ):
-        shutil.rmtree(work / "patched", ignore_errors=True)
-        class_path = f"{os.environ['JAVASSIST']}:{RELEASE}/*"
-        patch = [f"{ROOT}/tests/external/hosted/Patch.java", "patched", *method, f"if (Math.random() < 0.002) {code}"]
-        subprocess.run(["java", "-cp", class_path, *patch], cwd=work, check=True, timeout=120)
+        patch(work, "3.9.1", *method, f"if (Math.random() < 0.002) {code}")
         output = expect(work, status, text, "run", *KILL, "--kafka-jars=patched", JARS)
         assert ".".join(method) in output, output
+
+
+def families(work: Path) -> None:
+    """A mistake that is planted in Kafka violates an invariant of its own family."""
+    isolated = "--fault=isolate host-of leader-of topic-0-0 at 5s for 20s"
+    lagging = ("--fault=kill broker1 at 2s for 30s", "--fault=kill broker2 at 15s for 30s")
+    partition, log = "kafka.cluster.Partition", "org.apache.kafka.storage.internals.log."
+    election = ("org.apache.kafka.controller.PartitionChangeBuilder", "isValidNewLeader", "$_ = true;", "contains")
+    cases = {
+        "duplicates": (
+            (f"{log}ProducerStateEntry", "findDuplicateBatch", "if ($1 != null) return java.util.Optional.empty();"),
+            ("--fault=pause brokers at 5s for 8s", "--set=request.timeout.ms=2000"),
+            r"I-",
+        ),
+        "order": (
+            (f"{log}ProducerAppendInfo", "checkSequence", "if ($1 >= 0) return;"),
+            ("--fault=pause brokers at 5s for 8s", "--set=request.timeout.ms=2000"),
+            r"I-|J-",
+        ),
+        "leaders": (election, (*lagging, "--fault=kill broker3 at 20s for 30s"), r"R-LEADER-"),
+        "controllers": (
+            ("org.apache.kafka.raft.LeaderState", "maybeUpdateHighWatermark", "$_ = 1;", "size"),
+            ("--fault=isolate host-of controller at 5s for 20s",),
+            r"K-",
+        ),
+        "log matching": (
+            (partition, "readRecords", "$2 = java.util.Optional.empty();"),
+            (isolated,),
+            r"R-LOG-MATCH",
+        ),
+        "transactions": (
+            (f"{log}UnifiedLog", "fetchLastStableOffsetMetadata", "if (true) return fetchHighWatermarkMetadata();"),
+            ("--set=transactions=true", "--fault=kill producers at 5s for 5s"),
+            r"T-|J-G1A",
+        ),
+    }
+    for family, (mistake, words, invariant) in cases.items():
+        patch(work, "4.4.0", *mistake)
+        run = ("run", "three-zones", *LIGHT, "--duration=50s", *words, "--kafka-jars=patched", "--kafka-jars=4.4.0")
+        headline = expect(work, 1, "FAIL", *run).splitlines()[0]
+        assert re.search(rf"\(({invariant})", headline), f"{family}: {headline}"
+
+
+def audit(work: Path) -> None:
+    """An audit confirms a missed goal and its fix, and misses a goal that only Kafka's own code misses."""
+    words = ("audit", "three-zones", "--goal-only", "--survive=broker-killed", "--seeds=1", "--check")
+    output = expect(work, 1, "Kafka 3.9.1 confirms the result", *words, "--set=min.insync.replicas=3", JARS)
+    assert "With the fix, Kafka 3.9.1 meets the goal" in output, output
+
+    patch(work, "3.9.1", "kafka.cluster.Partition", "effectiveMinIsr", "if ($1 != null) return 3;")
+    expect(work, 1, "Worse than on the models", *words, "--kafka-jars=patched", JARS)
 
 
 def mirror(work: Path) -> None:
@@ -148,7 +197,7 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    every = (split_brain, loss, causes, incidents, mirror, releases, bad_jars, signals)
+    every = (split_brain, loss, causes, incidents, families, audit, mirror, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -11,6 +12,7 @@ ROOT = Path(__file__).resolve().parents[3]
 # The newest release that has both modes.
 JARS = "--kafka-jars=3.9.1"
 LIGHT = ("--topics=1", "--rate=5")
+RELEASES = Path(os.environ["XDG_CACHE_HOME"]) / "faultline/releases"
 
 
 def sim(work: Path, *words: str | Path, limit: int = 900, **environment: str) -> tuple[int, str]:
@@ -35,7 +37,19 @@ def expect(work: Path, status: int, text: str, *words: str | Path, **environment
     return output
 
 
+def patch(work: Path, release: str, *arguments: str) -> None:
+    """Replace the directory `patched` with one patched class of a release. Patch.java describes the arguments."""
+    jars = RELEASES / f"kafka-{release}"
+    if not jars.exists():
+        expect(work, 0, "Seed 0", "fuzz", "--show", f"--kafka-jars={release}")
+    shutil.rmtree(work / "patched", ignore_errors=True)
+    java = ("java", "-XX:TieredStopAtLevel=1", "-cp", f"{os.environ['JAVASSIST']}:{jars}/*")
+    program = ROOT / "tests/external/hosted/Patch.java"
+    subprocess.run([*java, program, "patched", *arguments], cwd=work, check=True, timeout=120)
+
+
 def results(campaign: Path) -> dict[int, dict[str, Any]]:
-    """Return the results of a campaign, by seed."""
-    lines = (campaign / "results.jsonl").read_text().splitlines()
+    """Return the results that a campaign has written whole, by seed."""
+    file = campaign / "results.jsonl"
+    lines = file.read_text().split("\n")[:-1] if file.exists() else []
     return {result["seed"]: result for result in map(json.loads, lines)}

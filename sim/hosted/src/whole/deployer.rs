@@ -184,6 +184,7 @@ impl Deployer for KafkaDeployer {
 
     fn enter_phase(&mut self, phase: Phase, now: Instant, out: &mut Output) {
         self.phase = phase;
+        self.incidents.is_calm = phase == Phase::Final;
         let mut context =
             Context { layout: &self.layout, now, phase, out, tap: &mut self.tap, history: &mut self.history };
         for part in self.parts.all_mut() {

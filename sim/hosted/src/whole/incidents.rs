@@ -1,7 +1,7 @@
 //! Decides which failures of Kafka's programs a fault explains, and reports the others.
 //!
 //! A deadlock, and a server that halts or loses a thread, violate [`EXCEPTION`]. Any other exception that shows a
-//! programming error is only listed, since Kafka has caught it.
+//! programming error is only listed, since Kafka has caught it. So is any error that a server still logs after the recovery.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,6 +31,8 @@ const PROGRAMMING_ERRORS: [&str; 13] = [
 ];
 /// The end of the message with which a `ShutdownableThread` logs the exception that ends it. It does not rethrow it.
 const THREAD_ENDS: &str = "Error due to";
+/// Most bytes of a listed message. Some contain a whole request.
+const MAX_MESSAGE: usize = 200;
 
 /// The incidents of a run so far.
 #[derive(Clone, Debug, Default)]
@@ -38,8 +40,10 @@ pub(super) struct Incidents {
     processes: BTreeMap<ProcessId, Incarnation>,
     /// The clusters in which a member of a quorum has lost its disk, and with it promises that the others rely on.
     forgetful: BTreeSet<ClusterId>,
-    /// The class and the top frame of each listed exception.
+    /// The class and the top frame of each listed exception, or the words of a message.
     listed: BTreeSet<(String, String)>,
+    /// Whether the cluster has had time to recover from all faults.
+    pub(super) is_calm: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -123,6 +127,14 @@ impl Incidents {
         }
         if is_programming_error(trace) && self.listed.insert((class(cause).to_owned(), frame.to_owned())) {
             return Outcome::Listed(format!("{cause} ({frame})"));
+        }
+
+        let message = message.lines().next().unwrap_or_default();
+        let words = message.replace(|letter: char| letter.is_ascii_digit(), "");
+        let is_lasting = self.is_calm && must_run && is_needed && !is_programming_error(trace);
+        if is_lasting && self.listed.insert((class(cause).to_owned(), words)) {
+            let message = &message[..message.floor_char_boundary(MAX_MESSAGE)];
+            return Outcome::Listed(format!("\"{message}\" after the recovery phase"));
         }
         Outcome::Explained
     }
@@ -224,6 +236,22 @@ mod tests {
             );
             assert_eq!(violation(true, true, [Incident { is_shutting_down: true, ..failure }]), None);
         }
+    }
+
+    #[test]
+    fn an_error_that_outlasts_the_recovery_is_listed_once() {
+        let mut incidents = Incidents::default();
+        incidents.on_serving(SERVER);
+        let mut log = |is_calm, message| {
+            incidents.is_calm = is_calm;
+            incidents.classify(SERVER, true, incident(LoggedError, message, TIMEOUT))
+        };
+        assert_eq!(log(false, "attempt 1 failed"), Outcome::Explained);
+        assert_eq!(
+            log(true, "attempt 2 failed"),
+            Outcome::Listed("\"attempt 2 failed\" after the recovery phase".into())
+        );
+        assert_eq!(log(true, "attempt 30 failed"), Outcome::Explained);
     }
 
     #[test]

@@ -18,7 +18,7 @@ use super::fields::Uuid;
 use super::metadata::controllers::Controllers;
 use super::metadata::ensemble::Ensemble;
 use super::metadata::quorum::Quorum;
-use super::replicas::Partition;
+use super::replicas::{Life, Partition};
 use super::seen::{Seen, Tick};
 use super::store::{Change, Store};
 
@@ -141,8 +141,13 @@ impl Cluster {
         let process = server.process;
         match (File::parse(path), server.controller) {
             (Some(File::Replica { dir, partition, file }), _) if self.followed(partition).is_some() => {
+                let life = match is_running {
+                    false => Life::Down,
+                    true if self.store.is_kraft && !self.controllers.is_registered(process) => Life::Starting,
+                    true => Life::Serving,
+                };
                 let (partition, store) = self.with_store(partition);
-                partition.on_file((process, is_running), (dir, file), change, store, seen);
+                partition.on_file((process, life), (dir, file), change, store, seen);
             }
             (Some(File::Metadata(file)), Some(controller)) => {
                 self.quorum.on_file((controller, is_running), file, change, seen);

@@ -1,1 +1,147 @@
-//! Tests.
+//! One broker's files and connections, and the observations that follow from them.
+
+use faultline_invariants::Source;
+use faultline_jvm::{FileChange, Traffic, UnitId};
+use faultline_observer::kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
+use faultline_observer::kafka_protocol::messages::{FetchRequest, TopicName};
+use faultline_observer::kafka_protocol::protocol::Encodable;
+use faultline_scenario::Scenario;
+use faultline_types::id::{BrokerId, Topic, ValueId};
+use faultline_types::observation::ReplicaRole;
+use faultline_types::ports::KAFKA_PORT;
+
+use super::*;
+
+const SEGMENT: &str = "data0/topic-0-0/00000000000000000000.log";
+const EPOCHS: &str = "data0/topic-0-0/leader-epoch-checkpoint.tmp";
+const PARTITION: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
+const SCENARIO: &str = "
+topology: {sites: [a], hosts: {k1: {site: a}, c1: {site: a}, app: {site: a}}}
+cluster: {kafka: {mode: kraft, version: 3.9.1, controllers: {101: c1}, brokers: {1: k1}}}
+workload: {topics: 1, partitions: 1, replication_factor: 1, producers: [{host: app, count: 1}], consumers: []}";
+
+/// A running KRaft broker with an empty log.
+struct Broker {
+    tap: Tap,
+    layout: Layout,
+    process: Process,
+}
+
+impl Broker {
+    fn new() -> Self {
+        let scenario = Arc::new(Scenario::parse("test.yaml", SCENARIO).unwrap());
+        let deployment = Arc::new(scenario.deployment());
+        let layout = Layout::new(&scenario, &deployment);
+        let process = layout.process(deployment.broker(BrokerId(1)).unwrap()).clone();
+        let mut broker = Self { tap: Tap::new(&layout), layout, process };
+        broker.handle(Event::Started);
+        broker.file(SEGMENT, FileChange::Created);
+        broker
+    }
+
+    fn unfenced() -> Self {
+        let mut broker = Self::new();
+        let (cluster, seen) = broker.tap.cluster(&broker.process);
+        cluster.controllers.on_registered(broker.process.id, BrokerId(1), 5, seen);
+        seen.sightings.clear();
+        broker
+    }
+
+    fn handle(&mut self, event: Event) -> Vec<Observation> {
+        self.tap.advance(Instant::ZERO, true);
+        self.tap.handle(&self.process, &event, &self.layout);
+        self.tap.seen.sightings.drain(..).map(|sighting| sighting.what).collect()
+    }
+
+    fn file(&mut self, path: &str, change: FileChange) -> Vec<Observation> {
+        self.handle(Event::Io(Io::File { path: path.to_owned(), change }))
+    }
+
+    /// Appends a batch with one record, whose id is its offset.
+    fn append(&mut self, offset: u64, epoch: i32) -> Vec<Observation> {
+        let bytes = batch(offset, epoch);
+        self.file(SEGMENT, FileChange::Written(offset * bytes.len() as u64, bytes.into()))
+    }
+
+    /// Sends a follower's request to the leader of an epoch.
+    fn fetch(&mut self, epoch: i32) -> Vec<Observation> {
+        let partition = FetchPartition::default().with_current_leader_epoch(epoch);
+        let topic = FetchTopic::default().with_topic(TopicName("topic-0".into())).with_partitions(vec![partition]);
+        let mut body = Vec::new();
+        FetchRequest::default().with_replica_id(1.into()).with_topics(vec![topic]).encode(&mut body, 11).unwrap();
+        self.traffic([Traffic::Connects(KAFKA_PORT), Traffic::Sent(request(1, 11, &body))])
+    }
+
+    fn traffic(&mut self, all: [Traffic; 2]) -> Vec<Observation> {
+        all.into_iter().flat_map(|traffic| self.handle(Event::Io(Io::Socket { socket: 1, traffic }))).collect()
+    }
+}
+
+fn batch(offset: u64, epoch: i32) -> Vec<u8> {
+    // The lengths are zigzag varints. The record has no key and no header.
+    let record = [&[28, 0, 0, 0, 1, 16][..], &offset.to_be_bytes(), &[0]].concat();
+    let checked = [&[0; 22][..], &[0xff; 14], &1_i32.to_be_bytes(), &record].concat();
+    let body = [&epoch.to_be_bytes()[..], &[2], &crc32c::crc32c(&checked).to_be_bytes(), &checked].concat();
+    [&offset.to_be_bytes()[..], &(body.len() as u32).to_be_bytes(), &body].concat()
+}
+
+fn request(key: i16, version: i16, body: &[u8]) -> Arc<[u8]> {
+    let message = [&key.to_be_bytes()[..], &version.to_be_bytes(), &[0, 0, 0, 9, 0, 1, b'c'], body].concat();
+    [&(message.len() as u32).to_be_bytes()[..], &message].concat().into()
+}
+
+fn epochs(epoch: i32, offset: u64) -> FileChange {
+    FileChange::Written(0, format!("0\n1\n{epoch} {offset}\n").into_bytes().into())
+}
+
+fn appended(offset: u64, leader_epoch: i32, role: ReplicaRole) -> Observation {
+    let values = [ValueId(offset)].into();
+    Observation::Append { partition: PARTITION, base_offset: offset, leader_epoch, values, producer: None, role }
+}
+
+#[test]
+fn a_replica_leads_from_its_checkpoint_until_it_fetches() {
+    let mut broker = Broker::unfenced();
+    let begin = Observation::LeaderBegin { partition: PARTITION, leader_epoch: 3, leo: 0 };
+    assert_eq!(broker.file(EPOCHS, epochs(3, 0)), [begin]);
+    assert_eq!(broker.append(0, 3), [appended(0, 3, ReplicaRole::Leader)]);
+
+    assert_eq!(broker.fetch(4), [Observation::LeaderEnd { partition: PARTITION, leader_epoch: 3 }]);
+    let truncation = broker.file(SEGMENT, FileChange::Cut(0));
+    assert!(matches!(truncation[..], [Observation::Truncate { from: 1, to: 0, .. }]), "{truncation:?}");
+
+    // A follower adds its leader's epoch to its checkpoint too.
+    assert_eq!(broker.file(EPOCHS, epochs(4, 0)), []);
+    assert_eq!(broker.append(0, 4), [appended(0, 4, ReplicaRole::Follower)]);
+}
+
+#[test]
+fn a_broker_that_has_not_been_unfenced_does_not_lead_in_its_old_epochs() {
+    assert_eq!(Broker::new().file(EPOCHS, epochs(0, 0)), []);
+}
+
+#[test]
+fn a_restart_loads_the_whole_batches_that_a_power_loss_has_left() {
+    let mut broker = Broker::unfenced();
+    for offset in 0..3 {
+        broker.append(offset, 0);
+    }
+    broker.handle(Event::Ended { status: None });
+    assert_eq!(broker.file(SEGMENT, FileChange::Cut(batch(0, 0).len() as u64 + 1)), []);
+
+    let loaded = Observation::LogLoaded { partition: PARTITION, log_start: 0, leo: 1, high_watermark: 0 };
+    assert_eq!(broker.handle(Event::Started), [loaded]);
+}
+
+#[test]
+fn an_unknown_version_or_format_is_reported_and_not_guessed() {
+    let unreadable = |source| [faultline_analysis::checks::partial::unreadable(source)];
+    for (key, source) in [(1, Source::Replication), (8, Source::Commits), (52, Source::Votes)] {
+        let traffic = [Traffic::Accepted(KAFKA_PORT, UnitId(0)), Traffic::Received(request(key, 99, &[0; 64]))];
+        assert_eq!(Broker::new().traffic(traffic), unreadable(source));
+    }
+
+    let mut newer = batch(0, 0);
+    newer[16] = 3;
+    assert_eq!(Broker::new().file(SEGMENT, FileChange::Written(0, newer.into())), unreadable(Source::Replication));
+}

@@ -120,9 +120,11 @@ fn body(code: i32, mut it: Reader<'_>) -> Option<TxnBody> {
         14 => {
             let bodies = (0..it.int()?).map(|_| body(it.int()?, Reader(buffer(&mut it)?)));
             let bodies: Vec<_> = bodies.collect::<Option<_>>()?;
-            // The operations before a failed one are logged as if they had succeeded.
-            let failure = bodies.iter().find(|body| matches!(body, TxnBody::Error { .. })).cloned();
-            failure.unwrap_or(TxnBody::Multi(bodies))
+            // The operations before a failed one look successful, or have another error once `DataTree` has seen them.
+            let errors = bodies.iter().filter(|body| matches!(body, TxnBody::Error { .. }));
+            let is_secondary =
+                |body: &&TxnBody| matches!(body, TxnBody::Error { error: ZkError::RuntimeInconsistency, .. });
+            errors.min_by_key(is_secondary).cloned().unwrap_or(TxnBody::Multi(bodies))
         }
         _ => return None,
     })
@@ -167,4 +169,14 @@ fn a_transaction_counts_once_its_last_byte_is_written_and_until_that_is_lost() {
 
     log.cut(file, first.len() as u64, false);
     assert_eq!(log.last_up_to(file), Zxid::ZERO);
+}
+
+#[test]
+fn a_failed_multi_is_the_same_before_and_after_a_server_has_applied_it() {
+    let operation =
+        |code: i32, body: &[u8]| [&code.to_be_bytes()[..], &(body.len() as u32).to_be_bytes(), body].concat();
+    let multi = |first: Vec<u8>| [vec![0, 0, 0, 2], first, operation(-1, &(-101_i32).to_be_bytes())].concat();
+    for bytes in [multi(operation(2, b"\0\0\0\x02/a")), multi(operation(-1, &[0; 4]))] {
+        assert_eq!(body(14, Reader(&bytes)), Some(TxnBody::Error { error: ZkError::NoNode, multi: Vec::new() }));
+    }
 }

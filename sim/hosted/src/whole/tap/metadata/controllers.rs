@@ -85,6 +85,10 @@ impl Controllers {
         }
     }
 
+    pub(in crate::whole::tap) fn is_registered(&self, process: ProcessId) -> bool {
+        self.known(process).broker_epoch.is_some()
+    }
+
     pub(in crate::whole::tap) fn known(&self, process: ProcessId) -> Known {
         self.0.get(&process).map(|server| server.known).unwrap_or_default()
     }

@@ -28,6 +28,16 @@ use super::disk::segments::Effect;
 use super::seen::{Seen, Tick};
 use super::store::Store;
 
+/// The stage of a broker's life.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Life {
+    Down,
+    /// A KRaft broker has not been unfenced yet. It takes the roles of its last incarnation from the metadata log, but
+    /// accepts no request (`BrokerServer.startup`).
+    Starting,
+    Serving,
+}
+
 /// The replicas of a partition, by their brokers.
 #[derive(Clone, Debug)]
 pub(super) struct Partition {
@@ -133,7 +143,7 @@ impl Partition {
     /// Handles the change of a file of a broker's replica in the log directory `dir`.
     pub(super) fn on_file(
         &mut self,
-        (process, is_running): (ProcessId, bool),
+        (process, life): (ProcessId, Life),
         (dir, file): (&str, LogFile),
         change: &FileChange,
         store: &Store,
@@ -142,8 +152,10 @@ impl Partition {
         let is_own = self.replica(process).dir.as_deref() == Some(dir);
         match (file, change) {
             (LogFile::Directory, FileChange::Renamed(_)) if is_own => self.on_deleted(process, seen),
-            (LogFile::Epochs, FileChange::Written(0, text)) if is_own => self.on_epochs(process, text, store, seen),
-            (LogFile::Segment(base_offset, stage), _) if is_running => {
+            (LogFile::Epochs, FileChange::Written(0, text)) if is_own => {
+                self.on_epochs((process, life), text, store, seen)
+            }
+            (LogFile::Segment(base_offset, stage), _) if life != Life::Down => {
                 if !is_own {
                     self.on_created(process, dir, seen);
                 }
@@ -183,12 +195,13 @@ impl Partition {
     }
 
     /// Handles a new leader epoch cache. Only a leader adds an epoch that it has not followed in, at the log's end.
-    fn on_epochs(&mut self, process: ProcessId, text: &[u8], store: &Store, seen: &mut Seen) {
+    fn on_epochs(&mut self, (process, life): (ProcessId, Life), text: &[u8], store: &Store, seen: &mut Seen) {
         let last_line = str::from_utf8(text).ok().and_then(|text| text.lines().next_back()?.split_once(' '));
         let last = last_line.and_then(|(epoch, offset)| epoch.parse().ok().zip(offset.parse::<u64>().ok()));
         let replica = self.replica(process);
         let known = std::mem::replace(&mut replica.checkpointed, last.map(|(epoch, _)| epoch)).max(replica.epoch());
-        if let Some((epoch, _)) = last.filter(|(epoch, offset)| Some(*epoch) > known && *offset == replica.log.end()) {
+        let added = last.filter(|(epoch, offset)| Some(*epoch) > known && *offset == replica.log.end());
+        if let Some((epoch, _)) = added.filter(|_| life == Life::Serving) {
             self.begin(process, epoch, store, seen);
         }
     }
