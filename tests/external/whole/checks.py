@@ -78,20 +78,21 @@ def incidents(work: Path) -> None:
 
 def families(work: Path) -> None:
     """A mistake that is planted in Kafka violates an invariant of its own family."""
-    isolated = "--fault=isolate host-of leader-of topic-0-0 at 5s for 20s"
+    one_by_one = ("--set=enable.idempotence=false", "--set=max.in.flight.requests.per.connection=1")
     lagging = ("--fault=kill broker1 at 2s for 30s", "--fault=kill broker2 at 15s for 30s")
     partition, log = "kafka.cluster.Partition", "org.apache.kafka.storage.internals.log."
     election = ("org.apache.kafka.controller.PartitionChangeBuilder", "isValidNewLeader", "$_ = true;", "contains")
+    accumulator = "org.apache.kafka.clients.producer.internals.RecordAccumulator"
     cases = {
         "duplicates": (
             (f"{log}ProducerStateEntry", "findDuplicateBatch", "if ($1 != null) return java.util.Optional.empty();"),
-            ("--fault=pause brokers at 5s for 8s", "--set=request.timeout.ms=2000"),
-            r"I-",
+            ("--fault=pause brokers at 5s for 8s", "--set=producer.request.timeout.ms=2000"),
+            r"J-DUPLICATE",
         ),
         "order": (
-            (f"{log}ProducerAppendInfo", "checkSequence", "if ($1 >= 0) return;"),
-            ("--fault=pause brokers at 5s for 8s", "--set=request.timeout.ms=2000"),
-            r"I-|J-",
+            (accumulator, "drainBatchesForOneNode", "$_ = $0.pollLast();", "pollFirst"),
+            ("--fault=pause brokers at 5s for 20s", "--partitions=1", "--set=batch.size=1100", *one_by_one),
+            r"J-NONMONOTONIC-SEND",
         ),
         "leaders": (election, (*lagging, "--fault=kill broker3 at 20s for 30s"), r"R-LEADER-"),
         "controllers": (
@@ -101,12 +102,12 @@ def families(work: Path) -> None:
         ),
         "log matching": (
             (partition, "readRecords", "$2 = java.util.Optional.empty();"),
-            (isolated,),
+            ("--fault=isolate zone-a at 5s for 20s",),
             r"R-LOG-MATCH",
         ),
         "transactions": (
             (f"{log}UnifiedLog", "fetchLastStableOffsetMetadata", "if (true) return fetchHighWatermarkMetadata();"),
-            ("--set=transactions=true", "--fault=kill producers at 5s for 5s"),
+            ("--set=transactions=true", "--fault=kill producer-zone-a-1 at 5s for 5s"),
             r"T-|J-G1A",
         ),
     }

@@ -208,7 +208,8 @@ fn rejection(class: StepClass) -> Option<(&'static str, &'static str)> {
             "Start the target brokers first, or choose other replicas.",
         ),
         StepClass::CancelReassignment => (
-            "In KRaft mode a cancellation is refused if no original replica is in the ISR.",
+            "A cancellation is refused in KRaft mode if no original replica is in the ISR, and in ZooKeeper mode if the \
+             topic is being deleted.",
             "Wait until an original replica is in the ISR, or let the reassignment complete.",
         ),
         StepClass::DecommissionBroker => (
