@@ -102,12 +102,12 @@ def families(work: Path) -> None:
         ),
         "log matching": (
             (partition, "readRecords", "$2 = java.util.Optional.empty();"),
-            ("--fault=isolate zone-a at 5s for 20s",),
+            ("--fault=isolate zone-a at 5s for 20s", "--set=producer.request.timeout.ms=2000"),
             r"R-LOG-MATCH",
         ),
         "transactions": (
             (f"{log}UnifiedLog", "fetchLastStableOffsetMetadata", "if (true) return fetchHighWatermarkMetadata();"),
-            ("--set=transactions=true", "--fault=kill producer-zone-a-1 at 5s for 5s"),
+            ("--set=transactions=true", "--set=isolation.level=read_committed", "--fault=kill producer-zone-a-1 at 5s for 5s"),
             r"T-|J-G1A",
         ),
     }
