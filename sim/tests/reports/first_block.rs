@@ -49,16 +49,22 @@ fn a_denied_finding_is_checked_for_a_planned_stop() {
 
 #[test]
 fn a_known_bug_does_not_hide_a_missed_limit() {
-    let question = "--cluster @witness --fault 'cut ams par for 2m' --max-outage 60s";
+    let question = "--cluster @witness --fault 'cut ams par for 80s' --max-outage 60s";
     let report = sim(&format!("run {question} {LIGHT}"), false, 1);
-    assert!(report.starts_with("FAIL  Write outage of 2 min"), "{report}");
-    assert!(first_line(&report).ends_with("(limit: --max-outage 1m) when ams was cut off from par for 2 min."));
+    assert!(report.starts_with("FAIL  Write outage of 8"), "{report}");
+    assert!(first_line(&report).ends_with("(limit: --max-outage 1m) when ams was cut off from par for 80 s."));
     line_with(&report, &["  Failed ", "NO RECOVERY", "(L-METADATA-CONVERGES)"]);
     assert!(!line_with(&report, &["  Why "]).contains("late-update-metadata"), "{report}");
     line_with(&report, &["HTML report", ".flt --max-outage 1m"]);
     line_with(&report, &["L-METADATA-CONVERGES: Known bug late-update-metadata"]);
 
     assert_eq!(first_scene(question, 1).0["id"], "write-outage");
+}
+
+#[test]
+fn a_request_that_was_given_up_does_not_arrive_after_a_long_cut() {
+    let report = sim(&format!("run --cluster @witness --wan 2ms --fault 'cut ams par for 2m' {LIGHT}"), false, 0);
+    assert!(!report.contains("NO RECOVERY"), "{report}");
 }
 
 #[test]

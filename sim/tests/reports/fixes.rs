@@ -59,10 +59,10 @@ fn a_mirror_with_idle_workers_gets_more_tasks() {
 
 #[test]
 fn a_violation_gets_no_fix_for_the_sends_that_failed_next_to_it() {
-    let line =
-        "--cluster @witness --kafka-version 3.9.1 --rate 4 --seed 1 --fault 'cut ams par for 2m' --max-outage 60s";
+    let line = "--cluster @witness --kafka-version 3.9.1 --rate 4 --seed 1 --fault 'cut ams par for 80s' \
+                --set delivery.timeout.ms=60000 --max-outage 60s";
     let report = sim(&format!("run {line} -v"), true, 1);
-    assert_contains(&report, &["L-METADATA-CONVERGES", "sends failed"]);
+    assert_contains(&report, &["L-METADATA-CONVERGES violated", "sends failed"]);
     assert!(!report.contains("Set delivery.timeout.ms"), "{report}");
 }
 

@@ -118,6 +118,17 @@ def families(work: Path) -> None:
         assert re.search(rf"\(({invariant})", headline), f"{family}: {headline}"
 
 
+def known_bug(work: Path) -> None:
+    """`forgotten-isr-expansion` loses records, `explain` shows Kafka's log, and the patch of the guide prevents it."""
+    words = ("forgotten-isr-expansion", "--seed=1", "--kafka-jars=4.4.0")
+    output = expect(work, 1, "acknowledged records lost", "explain", *words)
+    assert "Skipped the become-leader state change for topic-0-0" in output, output
+
+    fix = "if ($1.partitionEpoch == getPartitionEpoch() && partitionState().isInflight()) return false;"
+    patch(work, "4.4.0", "kafka.cluster.Partition", "makeLeader", fix)
+    expect(work, 0, "Nothing was lost", "run", "--kafka-jars=patched", *words)
+
+
 def audit(work: Path) -> None:
     """An audit confirms a missed goal and its fix, and misses a goal that only Kafka's own code misses."""
     words = ("audit", "three-zones", "--goal-only", "--survive=broker-killed", "--seeds=1", "--check")
@@ -198,7 +209,7 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    every = (split_brain, loss, causes, incidents, families, audit, mirror, releases, bad_jars, signals)
+    every = (split_brain, loss, causes, incidents, families, known_bug, audit, mirror, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

@@ -8,6 +8,7 @@ import argparse
 import json
 import re
 import statistics
+import subprocess
 import sys
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -15,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from common import results, sim
+from common import SIM, results, sim
 
 Metrics = dict[str, Any]
 
@@ -37,6 +38,8 @@ FULL_RANGE_EVERY = 10
 # The read outage includes a mirror's lag.
 SPANS = ("write_outage_ns", "read_outage_ns", "recovery_ns", "split_brain_ns")
 SECOND = 1_000_000_000
+# The outcomes of a run without a violation. It fails if it misses an expectation of its scenario.
+STATUSES = ("pass", "degraded", "fail")
 # The exceptions of Kafka's code, which no model has.
 EXCEPTION = "KAFKA-EXCEPTION"
 # The keys that make a scenario run on Kafka's jars.
@@ -57,7 +60,7 @@ class Comparison:
         if outcome not in outcomes:
             return {"status": f"{outcome}, against {' or '.join(sorted(outcomes))}"}
         # A violation ends a run, so its measures are those of only a part.
-        if outcome not in ("pass", "degraded"):
+        if outcome not in STATUSES:
             return {}
 
         found = {}
@@ -73,18 +76,18 @@ class Comparison:
 
     def values(self, measure: str) -> list[int]:
         """Return a measure in those runs of the models that ran to their end."""
-        whole_runs = (it for it in self.models if it["outcome"] in ("pass", "degraded"))
-        return [it[measure] for it in whole_runs if it[measure] is not None]
+        complete = (it for it in self.models if it["outcome"] in STATUSES)
+        return [it[measure] for it in complete if it[measure] is not None]
 
     def is_alarm(self) -> bool:
         """Return whether only whole Kafka violates an invariant."""
         outcome = self.whole["outcome"]
-        return outcome not in ("pass", "degraded", EXCEPTION) and "status" in self.differences()
+        return outcome not in (*STATUSES, EXCEPTION) and "status" in self.differences()
 
 
 def outcome_of(metrics: Metrics, violation: str | None) -> str:
     """Return the status. Which liveness invariant is reported first depends on the order of their deadlines."""
-    if violation is None:
+    if violation is None or not re.fullmatch(r"[A-Z0-9-]+", violation):
         return str(metrics["status"])
     return "no recovery" if violation.startswith("L-") else violation
 
@@ -105,10 +108,9 @@ def compare(out: Path, family: str, words: list[str], result: dict[str, Any]) ->
     """Run one schedule of a campaign on the models."""
     seed = result["seed"]
     scenario = out / f"{family}-{seed}.yaml"
-    status, shown = sim(out, *words, f"--seeds={seed}..{seed + 1}", "--show")
-    if status != 0:
-        raise RuntimeError(shown)
-    scenario.write_text(HOSTED.sub("", shown.split("\nnote: ")[0]) + "\n")
+    show = (SIM, *words, f"--seeds={seed}..{seed + 1}", "--show")
+    shown = subprocess.run(show, cwd=out, capture_output=True, text=True, timeout=120, check=True).stdout
+    scenario.write_text(HOSTED.sub("", shown))
 
     metrics = result.get("metrics") or {}
     whole = dict(metrics, outcome=outcome_of(metrics, (result["failure"] or {}).get("law")))

@@ -211,8 +211,8 @@ fn a_cancelled_reassignment_restores_the_old_replicas() {
 
 #[test]
 fn zookeeper_mode_refuses_to_cancel_the_reassignment_of_a_topic_that_is_queued_for_deletion() {
-    let delete = "at: 32s, step: delete-topic, topic: orders, timeout: 2s, continue_on_error: true";
-    let steps = [&format!("{MOVE}, throttle: 1kB/s"), delete, "at: 35s, step: cancel-reassignment"];
+    let delete = "at: 32s, step: delete-topic, topic: orders, continue_on_error: true";
+    let steps = [&format!("{MOVE}, throttle: 1kB/s"), delete, "step: cancel-reassignment"];
     let run = rehearse(ZOOKEEPER, &steps, &["at: 29s, for: 15s, fault: cut, between: [k4, k1]"]);
     assert_eq!(run.outcomes()[2], Failed, "{:?}", run.steps());
 }

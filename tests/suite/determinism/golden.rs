@@ -17,7 +17,7 @@ const LIGHT: &[(&str, u64, u64)] = &[
     ("three-zookeepers-2-1", 3, 0x9c1c_97e8_3199_fe9c),
     ("dynamic-quorum-without-volumes", 1, 0x08ca_f5ea_2cb7_d839),
     ("consumer-group-wan-cut", 1, 0x9539_19fd_cd18_897d),
-    ("two-sites-witness", 1, 0x6252_89a5_ca39_deae),
+    ("two-sites-witness", 1, 0x0f02_ac1f_33a9_f34e),
     ("mirror-wan-cut", 1, 0x6fa2_4ac4_7106_55d2),
     ("unclean-election-loss", 0, 0x9b39_50fa_2123_d9e5),
 ];

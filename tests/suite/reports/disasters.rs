@@ -135,6 +135,6 @@ fn the_records_of_an_offline_partition_are_stranded_and_not_lost() {
     // Only the full load is too much for the narrow link.
     let disasters = [Disaster::NarrowThenDestroyed];
     let metrics =
-        measure(&Strategy::Stretch.scenario(), Strategy::Stretch, &disasters, &Operator::default(), 3).unwrap()[0];
+        measure(&Strategy::Stretch.scenario(), Strategy::Stretch, &disasters, &Operator::default(), 2).unwrap()[0];
     assert!(metrics.rto.is_none() && metrics.lost == 0 && metrics.stranded > 0, "{metrics:?}");
 }

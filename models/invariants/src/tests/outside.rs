@@ -8,7 +8,7 @@ fn an_unreadable_source_passes_none_of_its_invariants() {
     let outcome = |unreadable: Option<Source>, invariant: Invariant| {
         let mut h = History::started(checker_config());
         observe_from_outside(&mut h.checker);
-        h.write(&[1], 1, 0, &[2, 3]);
+        h.write(&[1, 2], 0, 0, &[2, 3]);
         if let Some(source) = unreadable {
             on_unreadable(&mut h.checker, source);
         }

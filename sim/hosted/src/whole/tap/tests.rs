@@ -18,7 +18,8 @@ const PARTITION: TopicPartition = TopicPartition { topic: Topic(0), partition: 0
 const SCENARIO: &str = "
 topology: {sites: [a], hosts: {k1: {site: a}, c1: {site: a}, app: {site: a}}}
 cluster: {kafka: {mode: kraft, version: 3.9.1, controllers: {101: c1}, brokers: {1: k1}}}
-workload: {topics: 1, partitions: 1, replication_factor: 1, producers: [{host: app, count: 1}], consumers: []}";
+workload:
+  {topics: 1, partitions: 1, replication_factor: 1, records_per_second: 1, producers: [{host: app, count: 1}], consumers: []}";
 
 /// A running KRaft broker with an empty log.
 struct Broker {
@@ -29,7 +30,9 @@ struct Broker {
 
 impl Broker {
     fn new() -> Self {
-        let scenario = Arc::new(Scenario::parse("test.yaml", SCENARIO).unwrap());
+        let mut scenario = Scenario::parse("test.yaml", SCENARIO).unwrap();
+        faultline_scenario::hosted::whole::host(&mut scenario, "3.9.1", BTreeMap::new());
+        let scenario = Arc::new(scenario);
         let deployment = Arc::new(scenario.deployment());
         let layout = Layout::new(&scenario, &deployment);
         let process = layout.process(deployment.broker(BrokerId(1)).unwrap()).clone();

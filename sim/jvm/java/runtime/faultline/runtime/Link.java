@@ -56,6 +56,19 @@ public final class Link {
     Runtime.getRuntime().halt(0);
   }
 
+  /** Runs the threads as {@code Scheduler.run} does, with a stop at the time of a thread dump. */
+  private void run(long horizon) throws IOException {
+    long stop = Logs.threadsAt();
+    if (Scheduler.now() <= stop && stop < horizon && effects.isEmpty()) {
+      Scheduler.run(stop);
+      if (!effects.isEmpty()) {
+        return;
+      }
+      Logs.dumpThreads(commands.units);
+    }
+    Scheduler.run(horizon);
+  }
+
   /** Serves one request. Returns false at the end of the input. */
   private boolean serve() throws IOException {
     int length;
@@ -76,7 +89,7 @@ public final class Link {
     long horizon = request.getLong();
     commands.apply(request, now);
     if (horizon >= 0) {
-      Scheduler.run(horizon);
+      run(horizon);
     }
 
     Logs.dumpThreads(commands.units);

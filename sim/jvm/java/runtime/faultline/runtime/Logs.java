@@ -168,6 +168,10 @@ public final class Logs {
     }
   }
 
+  static long threadsAt() {
+    return threadsAt;
+  }
+
   /**
    * Writes {@code UNIT.threads} if no thread would run before the wanted time. An earlier input may
    * still wake one, and the next call then replaces the file.
