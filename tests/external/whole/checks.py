@@ -107,7 +107,7 @@ def families(work: Path) -> None:
         ),
         "transactions": (
             (f"{log}UnifiedLog", "fetchLastStableOffsetMetadata", "if (true) return fetchHighWatermarkMetadata();"),
-            ("--set=transactions=true", "--set=isolation.level=read_committed", "--fault=kill producer-zone-a-1 at 5s for 5s"),
+            ("--set=transactions=true", "--set=isolation.level=read_committed", "--fault=kill broker1 for 5s"),
             r"T-|J-G1A",
         ),
     }

@@ -108,7 +108,7 @@ def compare(out: Path, family: str, words: list[str], result: dict[str, Any]) ->
     """Run one schedule of a campaign on the models."""
     seed = result["seed"]
     scenario = out / f"{family}-{seed}.yaml"
-    show = (SIM, *words, f"--seeds={seed}..{seed + 1}", "--show")
+    show = [str(SIM), *words, f"--seeds={seed}..{seed + 1}", "--show"]
     shown = subprocess.run(show, cwd=out, capture_output=True, text=True, timeout=120, check=True).stdout
     scenario.write_text(HOSTED.sub("", shown))
 

@@ -24,6 +24,14 @@ pub(super) struct Version([u32; 3]);
 const CORRECTIONS: &[Correction] = &[
     Correction {
         version: Version([0, 1, 6]),
+        entry: "Closing a socket does not extend its retransmissions",
+        explains: |change| {
+            let is_stale = |law: &Value| law["law"] == "L-METADATA-CONVERGES" && law["outcome"] == "broken";
+            change.old.of_type("law").any(is_stale) && !change.new.of_type("law").any(is_stale)
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
         entry: "A broker that lists only stopped servers",
         explains: |change| {
             let mut stops = change.new.of_type("maintenance").flat_map(|check| list(&check["stops"]));

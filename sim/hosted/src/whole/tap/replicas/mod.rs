@@ -153,7 +153,7 @@ impl Partition {
         match (file, change) {
             (LogFile::Directory, FileChange::Renamed(_)) if is_own => self.on_deleted(process, seen),
             (LogFile::Epochs, FileChange::Written(0, text)) if is_own => {
-                self.on_epochs((process, life), text, store, seen)
+                self.on_epochs((process, life), text, store, seen);
             }
             (LogFile::Segment(base_offset, stage), _) if life != Life::Down => {
                 if !is_own {
