@@ -7,9 +7,13 @@ use faultline_observer::kafka_protocol::messages::{FetchRequest, TopicName};
 use faultline_observer::kafka_protocol::protocol::Encodable;
 use faultline_scenario::Scenario;
 use faultline_types::id::{BrokerId, Topic, ValueId};
+use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::observation::ReplicaRole;
 use faultline_types::ports::KAFKA_PORT;
 
+use super::disk::paths::{LogFile, Stage};
+use super::replicas::Life;
+use super::store::Change;
 use super::*;
 
 const SEGMENT: &str = "data0/topic-0-0/00000000000000000000.log";
@@ -82,8 +86,11 @@ impl Broker {
 
 fn batch(offset: u64, epoch: i32) -> Vec<u8> {
     // The lengths are zigzag varints. The record has no key and no header.
-    let record = [&[28, 0, 0, 0, 1, 16][..], &offset.to_be_bytes(), &[0]].concat();
-    let checked = [&[0; 22][..], &[0xff; 14], &1_i32.to_be_bytes(), &record].concat();
+    batch_of(offset, epoch, &[&[28, 0, 0, 0, 1, 16][..], &offset.to_be_bytes(), &[0]].concat())
+}
+
+fn batch_of(offset: u64, epoch: i32, record: &[u8]) -> Vec<u8> {
+    let checked = [&[0; 22][..], &[0xff; 14], &1_i32.to_be_bytes(), record].concat();
     let body = [&epoch.to_be_bytes()[..], &[2], &crc32c::crc32c(&checked).to_be_bytes(), &checked].concat();
     [&offset.to_be_bytes()[..], &(body.len() as u32).to_be_bytes(), &body].concat()
 }
@@ -121,6 +128,25 @@ fn a_replica_leads_from_its_checkpoint_until_it_fetches() {
 #[test]
 fn a_broker_that_has_not_been_unfenced_does_not_lead_in_its_old_epochs() {
     assert_eq!(Broker::new().file(EPOCHS, epochs(0, 0)), []);
+}
+
+#[test]
+fn a_group_coordinator_that_is_alone_in_its_isr_may_not_have_committed_its_batch() {
+    let mut broker = Broker::unfenced();
+    let id = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 0 };
+    let (leader, isr) = (Some(BrokerId(1)), brokers(&[1]));
+    let state = LeaderAndIsr { leader, leader_epoch: 0, isr, partition_epoch: 1, recovering: false };
+    let (cluster, seen) = broker.tap.cluster(&broker.process);
+    cluster.store.apply(Change::Replicas(id, brokers(&[1, 2, 3])), seen);
+    cluster.store.apply(Change::State(id, state), seen);
+
+    // The record is the tombstone of a group's metadata.
+    let bytes = batch_of(0, 0, &[16, 0, 0, 0, 4, 0, 2, 1, 0]);
+    let (partition, store) = cluster.with_store(id);
+    let file = ("data0", LogFile::Segment(0, Stage::Live));
+    partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
+    let last = seen.sightings.last().map(|sighting| &sighting.what);
+    assert!(matches!(last, Some(Observation::Append { role: ReplicaRole::Leader, .. })), "{last:?}");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultline_gateway::codec::log::LogBatch;
 use faultline_types::fingerprint::IfSet;
-use faultline_types::id::{ProcessId, ValueId};
+use faultline_types::id::{ProcessId, Topic, ValueId};
 use faultline_types::kafka::cleanup::events::{CleanupEvent, ExpiredOffsets};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::{ProducerMark, RecordBatch};
@@ -132,8 +132,9 @@ impl Partition {
         let Some(stored) = store.partition(self.id) else { return false };
         let replica = self.replica(process);
         let is_alone = stored.latest().isr.len() == 1 && replica.leader_epoch() == Some(stored.latest().leader_epoch);
-        // A coordinator appends nothing below min ISR, but a producer with `acks=1` does.
-        let has_min_isr = stored.replicas.len() == 1 || replica.id.topic.is_internal();
+        // A transaction coordinator appends nothing below min ISR. A producer with `acks=1` does, and so does the group
+        // coordinator of Kafka 4.
+        let has_min_isr = stored.replicas.len() == 1 || replica.id.topic == Topic::TRANSACTION_STATE;
         is_alone && has_min_isr && !replica.followers.values().any(|follower| follower.was_caught_up)
     }
 }
