@@ -26,6 +26,12 @@ fn only_a_loop_that_gets_equal_responses_is_slowed_down() {
 }
 
 #[test]
+fn a_selector_times_out_as_late_as_on_linux() {
+    let Some(mut world) = World::new(0, &["SocketCases idle"]) else { return };
+    assert_eq!(world.run_until(5_000).lines(0), ["3003", "exit 0"]);
+}
+
+#[test]
 fn a_writer_blocks_while_its_peer_does_not_read() {
     let Some(mut world) = World::new(0, &["SocketCases deaf", "SocketCases flood"]) else { return };
     assert_eq!(world.run_until(60_000).lines(1), ["full after 384 KiB", "exit 0"]);

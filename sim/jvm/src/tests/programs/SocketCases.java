@@ -50,6 +50,12 @@ final class SocketCases {
     buffer.compact();
   }
 
+  static void idle() throws IOException {
+    long start = System.nanoTime();
+    Selector.open().select(3_000);
+    Case.say((System.nanoTime() - start) / 1_000_000);
+  }
+
   static void deaf() throws Exception {
     try (ServerSocket server = new ServerSocket(PORT);
         Socket client = server.accept()) {

@@ -82,7 +82,10 @@ final class VirtualSelector extends AbstractSelector {
       throw new IllegalArgumentException("Negative timeout");
     }
     checkOpen();
-    long deadline = Scheduler.afterMillis(millis);
+    // Linux is late by 0.1 %, up to 100 ms (select_estimate_accuracy). Kafka's fetchers rely on
+    // that: if one wakes exactly at its request's timeout, it waits for a second one.
+    long slack = Math.min(millis / 1_000, 100);
+    long deadline = Scheduler.afterMillis(Math.max(millis, millis + slack));
     int updated = update();
     if (hasReady || isWoken || Thread.currentThread().isInterrupted()) {
       // A loop may never wait, because of a key that it does not serve or because it wakes itself.
