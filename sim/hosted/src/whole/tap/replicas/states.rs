@@ -5,9 +5,13 @@ use std::sync::Arc;
 
 use faultline_types::kafka::transaction::events::{StateCause, TxnEvent};
 use faultline_types::kafka::transaction::{Outcome, TransactionalId, TxnRecord, TxnState};
+use faultline_types::time::{Instant, Span};
 
 use super::replica::Replica;
 use crate::whole::tap::seen::Seen;
+
+/// A time within which no write of a state times out. Its limit is the transaction's timeout.
+const SHORTEST_TIMEOUT: Span = Span::from_secs(1);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::whole::tap) struct States {
@@ -15,12 +19,21 @@ pub(in crate::whole::tap) struct States {
     uncommitted: BTreeMap<(u64, i32), Vec<TxnEvent>>,
     /// The last request that could end each id's transaction.
     requested: BTreeMap<TransactionalId, StateCause>,
+    /// The offset, the leader epoch and the time of each id's last state.
+    last: BTreeMap<TransactionalId, (u64, i32, Instant)>,
 }
 
 impl States {
     /// Handles an EndTxn or InitProducerId request.
     pub(in crate::whole::tap) fn on_request(&mut self, id: TransactionalId, cause: StateCause) {
         self.requested.insert(id, cause);
+    }
+
+    /// Records that a leader appends an id's state, and returns the offset of the previous one if that proves its commit.
+    /// A coordinator has one change of an id in flight (`TransactionMetadata.pendingState`), until it commits or times out.
+    pub(super) fn supersede(&mut self, id: &TransactionalId, offset: u64, epoch: i32, now: Instant) -> Option<u64> {
+        let (previous, own_epoch, at) = self.last.insert(id.clone(), (offset, epoch, now))?;
+        (own_epoch == epoch && previous < offset && now - at < SHORTEST_TIMEOUT).then_some(previous)
     }
 
     pub(super) fn on_appended(&mut self, offset: u64, leader_epoch: i32, record: &Arc<TxnRecord>) {
@@ -43,4 +56,12 @@ impl States {
             }
         }
     }
+}
+
+#[test]
+fn only_a_prompt_successor_from_the_same_leader_proves_a_commit() {
+    let mut states = States::default();
+    let id = TransactionalId("writer".into());
+    let mut append = |offset, epoch, ms| states.supersede(&id, offset, epoch, Instant::ZERO + Span::from_ms(ms));
+    assert_eq!([append(0, 1, 0), append(3, 1, 10), append(4, 2, 20), append(5, 2, 9_000)], [None, Some(0), None, None]);
 }
