@@ -43,6 +43,15 @@ def loss(work: Path) -> None:
     expect(work, 0, "Nothing was lost", "run", "three-zones", *LIGHT, blackout, "--deny=not-recovered", JARS)
 
 
+def single_voter(work: Path) -> None:
+    """The only voter of a quorum answers before its fsync, which is no violation while it keeps its power."""
+    node = "node.id={}\nprocess.roles={}\ncontroller.quorum.voters=9@kafka9:9093\ndefault.replication.factor=2\n"
+    for number, role in ((1, "broker"), (2, "broker"), (9, "controller")):
+        (work / f"{number}.properties").write_text(node.format(number, role))
+    faults = ("--fault=slow-disk host-of controller 200ms for 60s", "--fault=kill broker1 at 5s for 15s")
+    expect(work, 0, "Nothing was lost", "run", "--cluster=*.properties", *LIGHT, *faults, "--kafka-jars=4.1.2")
+
+
 def causes(work: Path) -> None:
     """Causes that the clients and the faults show are named, and a property that Kafka rejects is the user's error."""
     node = "node.id=1\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@kafka:9093\n"
@@ -209,7 +218,7 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    every = (split_brain, loss, causes, incidents, families, known_bug, audit, mirror, releases, bad_jars, signals)
+    every = (split_brain, loss, single_voter, causes, incidents, families, known_bug, audit, mirror, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

@@ -306,6 +306,15 @@ impl Quorum {
         }
     }
 
+    /// Handles a response with a change that is not known to be committed. The only voter of a quorum commits before its
+    /// fsync (`single-voter-commits-early`), so its response is the first sign of that.
+    pub(in crate::whole::tap) fn on_early_answer(&mut self, seen: &mut Seen) {
+        let is_alone = |voter: &Voter| voter.term.as_ref().is_some_and(|term| term.voters.len() == 1);
+        if let Some((&process, voter)) = self.voters.iter().find(|(_, voter)| is_alone(voter)) {
+            self.commit(process, voter.end, seen);
+        }
+    }
+
     /// Handles a leader's response, which has confirmed a controller's log up to `fetch_offset`.
     pub(in crate::whole::tap) fn on_confirmed(
         &mut self,
