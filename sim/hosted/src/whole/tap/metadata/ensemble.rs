@@ -1,6 +1,6 @@
 //! A ZooKeeper ensemble: its servers' logs, and the transactions that they have delivered.
 //!
-//! Every reply to a client has the last zxid that its server has applied, so nobody acts on a transaction before a
+//! Every reply to a client has the last zxid that its server has applied, so no broker acts on a transaction before a
 //! reply has shown it to be committed. The server has then delivered the transactions of its own log up to that zxid.
 
 use std::collections::BTreeMap;
