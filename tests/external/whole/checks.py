@@ -218,7 +218,8 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    every = (split_brain, loss, single_voter, causes, incidents, families, known_bug, audit, mirror, releases, bad_jars, signals)
+    findings = (split_brain, loss, single_voter, causes, incidents, families, known_bug, audit, mirror)
+    every = (*findings, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:
