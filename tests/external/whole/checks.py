@@ -49,7 +49,26 @@ def single_voter(work: Path) -> None:
     for number, role in ((1, "broker"), (2, "broker"), (9, "controller")):
         (work / f"{number}.properties").write_text(node.format(number, role))
     faults = ("--fault=slow-disk host-of controller 200ms for 60s", "--fault=kill broker1 at 5s for 15s")
-    expect(work, 0, "Nothing was lost", "run", "--cluster=*.properties", *LIGHT, *faults, "--kafka-jars=4.1.2")
+    run = ("run", "--cluster=*.properties", *LIGHT, "--kafka-jars=4.1.2")
+    expect(work, 0, "Nothing was lost", *run, *faults)
+
+    # The broker of a combined node learns of a commit without any message.
+    for number, role in ((1, "broker"), (2, "broker"), (9, "broker,controller")):
+        (work / f"{number}.properties").write_text(node.format(number, role) + "replica.lag.time.max.ms=3000\n")
+    expect(work, 0, "Nothing was lost", *run, faults[0], "--fault=pause broker1 at 5s for 8s")
+
+
+def fenced_member(work: Path) -> None:
+    """A transformer whose KIP-848 member was fenced joins again before it returns to the committed offsets."""
+    words = ("run", "exactly-once-pipeline", "--rate=5", "--set=group.protocol=consumer", "--kafka-jars=4.1.2")
+    expect(work, 0, "Nothing was lost", *words)
+
+
+def full_disk(work: Path) -> None:
+    """Controllers of Kafka 4 that restart on full disks discard their metadata logs, and those of 3.9 keep them."""
+    run = ("run", Path(__file__).with_name("small.yaml"), "--fault=fail-disk brokers errno=ENOSPC at 5s for 20s")
+    expect(work, 1, "K-LEADER-COMPLETE", *run, "--kafka-jars=4.4.0")
+    expect(work, 0, "Nothing was lost", *run, JARS)
 
 
 def causes(work: Path) -> None:
@@ -111,7 +130,7 @@ def families(work: Path) -> None:
         ),
         "log matching": (
             (partition, "readRecords", "$2 = java.util.Optional.empty();"),
-            ("--fault=isolate zone-a at 5s for 20s", "--set=producer.request.timeout.ms=2000"),
+            ("--fault=isolate zone-a at 5s for 20s", "--set=acks=1"),
             r"R-LOG-MATCH",
         ),
         "transactions": (
@@ -125,6 +144,8 @@ def families(work: Path) -> None:
         run = ("run", "three-zones", *LIGHT, "--duration=50s", *words, "--kafka-jars=patched", "--kafka-jars=4.4.0")
         headline = expect(work, 1, "FAIL", *run).splitlines()[0]
         assert re.search(rf"\(({invariant})", headline), f"{family}: {headline}"
+        # The records that `acks=1` lost earlier did not fail that run.
+        assert family != "log matching" or "DATA LOSS" not in headline, headline
 
 
 def known_bug(work: Path) -> None:
@@ -218,8 +239,8 @@ def signals(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    findings = (split_brain, loss, single_voter, causes, incidents, families, known_bug, audit, mirror)
-    every = (*findings, releases, bad_jars, signals)
+    findings = (split_brain, loss, single_voter, fenced_member, full_disk, causes, incidents, families, known_bug)
+    every = (*findings, audit, mirror, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

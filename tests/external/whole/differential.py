@@ -5,14 +5,14 @@ schedules agree than `--min-agreement` requires. Running it again in the same di
 """
 
 import argparse
-import json
 import re
 import statistics
 import subprocess
 import sys
+import tempfile
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -32,9 +32,12 @@ FAMILIES = {
 }
 # A campaign measures its runs only if it has a gate.
 MEASURE = "--max-lost=1000000000"
-MODEL_SEEDS = 20
-# One schedule in so many runs all the seeds, for the widths of the ranges. The others stop once they agree.
-FULL_RANGE_EVERY = 10
+# The models' seeds run in steps up to the 200 of `sim survey`, and stop once they agree. Of runs that differ only by
+# chance, a range of N seeds misses 2 in N + 1 for each measure.
+FEW_SEEDS = 20
+MODEL_SEEDS = (5, FEW_SEEDS, 60, 200)
+# One schedule in so many runs all the seeds, for the widths of the ranges.
+FULL_RANGE_EVERY = 20
 # The read outage includes a mirror's lag.
 SPANS = ("write_outage_ns", "read_outage_ns", "recovery_ns", "split_brain_ns")
 SECOND = 1_000_000_000
@@ -51,6 +54,7 @@ class Comparison:
     """One schedule on whole Kafka and on the models."""
 
     name: str
+    is_sample: bool
     whole: Metrics
     models: list[Metrics]
 
@@ -85,23 +89,24 @@ class Comparison:
         return outcome not in (*STATUSES, EXCEPTION) and "status" in self.differences()
 
 
-def outcome_of(metrics: Metrics, violation: str | None) -> str:
-    """Return the status. Which liveness invariant is reported first depends on the order of their deadlines."""
-    if violation is None or not re.fullmatch(r"[A-Z0-9-]+", violation):
-        return str(metrics["status"])
-    return "no recovery" if violation.startswith("L-") else violation
+def measures_of(result: dict[str, Any]) -> Metrics:
+    """Return a run's metrics and its outcome. Which liveness invariant fails first depends only on their deadlines."""
+    metrics = result.get("metrics") or {}
+    violation = (result["failure"] or {}).get("law", "")
+    if not re.fullmatch(r"[A-Z0-9-]+", violation):
+        return dict(metrics, outcome=metrics["status"])
+    return dict(metrics, outcome="no recovery" if violation.startswith("L-") else violation)
 
 
-def run_on_models(scenario: Path, seed: int) -> Metrics:
-    """Run a scenario, and return its summary."""
-    words = ("run", scenario.name, f"--seed={seed}", "--format=json", "--no-observations", "--record=/dev/null")
-    status, output = sim(scenario.parent, *words, FAULTLINE_FIX_RERUNS="0")
-    if status not in (0, 1):
-        raise RuntimeError(f"{scenario}: {output}")
-    lines = [json.loads(line) for line in output.splitlines() if line.startswith("{")]
-    summary = next(it for it in lines if it["type"] == "summary")
-    violated = (it["law"] for it in lines if it["type"] == "law" and it["outcome"] == "broken")
-    return dict(summary, outcome=outcome_of(summary, next(violated, None)))
+def run_on_models(scenario: Path, seeds: range) -> list[Metrics]:
+    """Run a scenario with some seeds."""
+    with tempfile.TemporaryDirectory() as directory:
+        words = ("survey", scenario, f"--seeds={seeds.start}..{seeds.stop}", "--jobs=1", "--out=runs")
+        status, output = sim(Path(directory), *words, FAULTLINE_FIX_RERUNS="0")
+        if status not in (0, 1):
+            raise RuntimeError(f"{scenario}: {output}")
+        ran = results(Path(directory) / "runs")
+    return [measures_of(ran[seed]) for seed in seeds]
 
 
 def compare(out: Path, family: str, words: list[str], result: dict[str, Any]) -> Comparison:
@@ -112,12 +117,10 @@ def compare(out: Path, family: str, words: list[str], result: dict[str, Any]) ->
     shown = subprocess.run(show, cwd=out, capture_output=True, text=True, timeout=120, check=True).stdout
     scenario.write_text(HOSTED.sub("", shown))
 
-    metrics = result.get("metrics") or {}
-    whole = dict(metrics, outcome=outcome_of(metrics, (result["failure"] or {}).get("law")))
-    comparison = Comparison(scenario.stem, whole, [])
-    for model_seed in range(MODEL_SEEDS):
-        comparison.models.append(run_on_models(scenario, model_seed))
-        if seed % FULL_RANGE_EVERY and not comparison.differences():
+    comparison = Comparison(scenario.stem, seed % FULL_RANGE_EVERY == 0, measures_of(result), [])
+    for count in MODEL_SEEDS:
+        comparison.models += run_on_models(scenario, range(len(comparison.models), count))
+        if not comparison.is_sample and not comparison.differences():
             break
     return comparison
 
@@ -147,10 +150,12 @@ def summarise(comparisons: list[Comparison]) -> float:
     agreeing = sum(not it.differences() for it in comparisons)
     lossy = sum(it.whole.get("lost_records", 0) > 0 for it in comparisons)
     print(f"{agreeing} of {len(comparisons)} schedules agree; {lossy} lost records")
+    first = sum(not replace(it, models=it.models[:FEW_SEEDS]).differences() for it in comparisons)
+    print(f"{first} already agree with the first {FEW_SEEDS} seeds")
     print("Outcomes on whole Kafka:", dict(Counter(it.whole["outcome"] for it in comparisons)))
     print("Differences:", dict(Counter(measure for it in comparisons for measure in it.differences())))
 
-    full = [it for it in comparisons if len(it.models) == MODEL_SEEDS and not it.differences()]
+    full = [it for it in comparisons if it.is_sample]
     for measure in ("lost_records", *SPANS):
         widths = [max(values) - min(values) for it in full if any(values := it.values(measure))]
         if widths:

@@ -15,7 +15,7 @@ RELEASE = "4.4.0"
 UNPATCHED = f"--kafka-jars={RELEASE}"
 PATCHED = ("--kafka-jars=patched", UNPATCHED)
 LISTS = (ROOT / "tests/external/hosted/mistakes.json", Path(__file__).with_name("fixed-bugs.json"))
-FUZZ = ("fuzz", "three-zones", "--duration=60s", "--jobs=1")
+FUZZ = ("fuzz", Path(__file__).resolve().with_name("small.yaml"), "--duration=40s", "--jobs=1")
 
 
 def search(work: Path, schedules: int, seconds: int) -> tuple[dict[str, Any] | None, int]:
@@ -55,19 +55,22 @@ def main() -> None:
     parser.add_argument("positions", nargs="*", type=int, default=range(len(mistakes)), help="default: all")
     parser.add_argument("--schedules", type=int, default=300)
     parser.add_argument("--seconds", type=int, default=3600, help="the longest search for one mistake")
+    parser.add_argument("--out", type=Path, help="keep each mistake's patch and campaign in this directory")
     parser.add_argument("--shrink", type=int, default=0, metavar="SECONDS", help="shrink each failure for so long")
     args = parser.parse_args()
 
     found = 0
-    for mistake in (mistakes[position] for position in args.positions):
+    for position in args.positions:
+        mistake = mistakes[position]
         with tempfile.TemporaryDirectory() as directory:
-            work = Path(directory)
+            work = (args.out or Path(directory)) / str(position)
+            work.mkdir(parents=True, exist_ok=True)
             patch(work, RELEASE, *mistake["patch"])
             result, count = search(work, args.schedules, args.seconds)
             outcome = f"NOT FOUND in {count} schedules"
             if result:
                 found += 1
-                outcome = f"{result['failure']['law']} at seed {result['seed']}"
+                outcome = f"{result['failure']['law']} at seed {result['seed']}, with {result['failure']['faults']} faults"
                 outcome += shrink(work, result["failure"]["replay"], args.shrink) if args.shrink else ""
         print(f"{mistake['name']}: {outcome}", flush=True)
     print(f"Fuzzing found {found} of {len(args.positions)} mistakes.")

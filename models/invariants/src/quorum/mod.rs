@@ -23,7 +23,7 @@ pub(super) struct QuorumInvariants {
     members: Members,
     /// Offset of the first record not yet observed as committed.
     next: u64,
-    /// Whether a voter lost its disk but still votes. Raft assumes that voters keep their state.
+    /// Whether a voter lost its disk or its log, but still votes. Raft assumes that voters keep their state.
     is_forgetful: bool,
 }
 
@@ -122,6 +122,7 @@ impl QuorumInvariants {
             Observation::QuorumTruncate { to, high_watermark, .. } => {
                 self.committed.on_truncate(to, high_watermark, views, check_log);
             }
+            Observation::QuorumLogDiscarded { .. } => self.is_forgetful |= self.committed.forget(views.process),
             Observation::QuorumHighWatermark { value, leads, epoch, .. } => {
                 self.committed.on_high_watermark(value, leads.then_some(epoch), views, check_log);
             }

@@ -416,6 +416,13 @@ observations! {
             /// Whether it is still a voter.
             votes: bool,
         } = 93,
+        /// A controller discarded its metadata log at start-up, because its disk was full. It keeps its vote.
+        QuorumLogDiscarded {
+            /// End offset of the discarded log.
+            from: u64,
+            /// End offset of its newest snapshot, where the log continues; 0 without one.
+            to: u64,
+        } = 251,
         /// A controller or broker replaced its metadata log with a snapshot from the quorum leader.
         MetadataSnapshotLoaded {
             /// End offset of the replaced log.

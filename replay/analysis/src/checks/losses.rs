@@ -17,7 +17,7 @@ use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::config::Acks;
-use faultline_types::observation::{Observation, Observed, TruncateReason};
+use faultline_types::observation::{DownCause, Observation, Observed, TruncateReason};
 use faultline_types::packed::Row;
 use faultline_types::packed_log::{ChunkPool, PackedLog};
 use faultline_types::ranges::Ranges;
@@ -98,7 +98,7 @@ struct Partition {
     pool: ChunkPool<ValueId>,
     /// The newest leader and its epoch.
     leader: Option<(i32, ProcessId)>,
-    /// Whether a reassignment has deleted the newest leader's log.
+    /// Whether a reassignment or a lost disk has deleted the newest leader's log.
     is_leader_deleted: bool,
     /// The brokers that act as leader, including deposed ones.
     acting: Vec<ProcessId>,
@@ -246,8 +246,13 @@ impl Losses {
             Observation::LeaderEnd { partition, .. } => {
                 self.partitions.get_or_default(*partition).acting.retain(|leader| *leader != seen.process);
             }
-            Observation::Down { .. } => {
-                self.partitions.values_mut().for_each(|known| known.acting.retain(|leader| *leader != seen.process));
+            Observation::Down { cause, .. } => {
+                for known in self.partitions.values_mut() {
+                    known.acting.retain(|leader| *leader != seen.process);
+                    // Its followers keep the records, unless it leads again with its empty disk.
+                    let is_leader = known.leader.is_some_and(|(_, leader)| leader == seen.process);
+                    known.is_leader_deleted |= is_leader && *cause == DownCause::DiskLost;
+                }
                 self.down.insert(seen.process, seen.at);
             }
             Observation::Poll { partition, base_offset, values, .. } => {
@@ -603,6 +608,23 @@ mod tests {
         assert_eq!(losses.count(), 0);
         see(&mut losses, 3, begin(1));
         assert_eq!(losses.count(), 1, "a late report of the same deletion changes nothing");
+    }
+
+    #[test]
+    fn a_leader_without_its_disk_loses_records_only_by_leading_again() {
+        let mut losses = Losses::default();
+        let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };
+        see(&mut losses, 1, begin(0));
+        append(&mut losses, 1, 0, &[7]);
+        append(&mut losses, 2, 0, &[7]);
+        let (value, offset, latency) = (ValueId(7), Some(0), Span::ZERO);
+        see(&mut losses, 3, Observation::SendOk { partition: PARTITION, value, offset, acks: Acks::All, latency });
+
+        see(&mut losses, 1, Observation::Down { cause: DownCause::DiskLost, lossy: true });
+        see(&mut losses, 1, Observation::LogLoaded { partition: PARTITION, log_start: 0, leo: 0, high_watermark: 0 });
+        assert_eq!(losses.count(), 0);
+        see(&mut losses, 1, begin(1));
+        assert_eq!(losses.count(), 1);
     }
 
     #[test]

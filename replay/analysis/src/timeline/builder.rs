@@ -475,6 +475,7 @@ fn has_own_line(what: &Observation) -> bool {
             | Observation::ControllerReady { .. }
             | Observation::QuorumRole { role: QuorumRole::Resigned, .. }
             | Observation::QuorumDiskReplaced { .. }
+            | Observation::QuorumLogDiscarded { .. }
             | Observation::QuorumVoterChange { .. }
             | Observation::KraftVersionUpgrade { .. }
             | Observation::MetadataSnapshotLoaded { .. }

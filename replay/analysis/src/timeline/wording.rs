@@ -394,6 +394,9 @@ fn controller(who: &str, what: &Observation) -> Option<(&'static str, String)> {
             };
             format!("{who} came back without its disk: {meaning}")
         }
+        Observation::QuorumLogDiscarded { from, to } => {
+            format!("{who} restarts on a full disk, and discards {} of its metadata log", many(from - to, "record"))
+        }
         Observation::MetadataSnapshotLoaded { from: 0, end, .. } => {
             format!("{who} has no metadata, and loads a snapshot of {}", many(*end, "record"))
         }

@@ -20,7 +20,7 @@ pub(super) fn effects(finished: &Finished) -> Vec<Finding> {
 
     let mut effects = Vec::new();
     if reports.iter().flat_map(reasons).any(|reason| reason == Permit::ForgetfulQuorum.reason()) {
-        effects.push(Finding::new(Kind::LostMetadata, "committed metadata was lost with a server's disk"));
+        effects.push(Finding::new(Kind::LostMetadata, "committed metadata was lost with a server's disk or log"));
     }
     if is_allowed(|invariant| Family::of(invariant) == Family::Transactions) {
         let text = "transactions lost their guarantees, because their records, markers or states were lost";

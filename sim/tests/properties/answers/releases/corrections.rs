@@ -24,6 +24,30 @@ pub(super) struct Version([u32; 3]);
 const CORRECTIONS: &[Correction] = &[
     Correction {
         version: Version([0, 1, 6]),
+        entry: "A controller that restarts on a full disk",
+        explains: |change| has_effect(&change.new, "lost-metadata") && !has_effect(&change.old, "lost-metadata"),
+    },
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "A Java consumer that follows a leader hint refreshes no metadata",
+        explains: |change| {
+            // The default `request.timeout.ms`.
+            let timeout = Some(30_000_000_000);
+            let outage = |reply: &Reply| reply.line("summary")["read_outage_ns"].as_u64();
+            outage(&change.old) < timeout && outage(&change.new) >= timeout
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
+        entry: "Records are not lost with their leader's disk",
+        explains: |change| {
+            change.question.faults.iter().any(|fault| fault.text.starts_with("lose-disk"))
+                && has_effect(&change.old, "lost-records")
+                && !has_effect(&change.new, "lost-records")
+        },
+    },
+    Correction {
+        version: Version([0, 1, 6]),
         entry: "Closing a socket does not extend its retransmissions",
         explains: |change| {
             let is_stale = |law: &Value| law["law"] == "L-METADATA-CONVERGES" && law["outcome"] == "broken";

@@ -534,10 +534,15 @@ impl KafkaConsumer {
                 self.on_out_of_range(ctx, index);
                 self.place(index);
             }
-            // KIP-951: fetch from the new leader immediately, while the metadata is refreshed.
+            // KIP-951: turn to the new leader immediately.
             _ if self.network.metadata.follow(index, fetched.current_leader) => {
-                self.network.request_update();
                 self.on_leadership(index);
+                // The Java client drops the error of a partition that awaits validation (`FetchCollector.initialize`).
+                // It then refreshes no metadata, and so does not learn the new leaders of its other partitions.
+                let is_validating = self.partitions[index as usize].phase == Phase::Validate;
+                if !is_validating || self.spec.config.client != ClientProfile::Java {
+                    self.network.request_update();
+                }
             }
             error => self.on_error(ctx, index, error),
         }

@@ -378,6 +378,29 @@ fn a_refused_fetch_goes_to_the_hinted_leader_although_the_metadata_name_none() {
 }
 
 #[test]
+fn a_hint_refreshes_the_metadata_only_if_there_is_no_position_to_validate() {
+    for has_read in [false, true] {
+        let mut harness = consumer(1, "earliest");
+        for broker in [1, 2].into_iter().filter(|_| has_read) {
+            append(&mut harness, broker, P0, 0, &[7]);
+        }
+        harness.run_for(SECOND);
+        let refreshes = |harness: &Harness<Node>| {
+            let requests = [1, 2].into_iter().flat_map(|broker| &harness.broker(broker).seen);
+            requests.filter(|(.., request)| matches!(request, Request::Metadata { .. })).count()
+        };
+        let before = refreshes(&harness);
+
+        harness.elect(Some(2), 1);
+        harness.broker_mut(1).hint = Some(CurrentLeader { leader: BrokerId(2), leader_epoch: 1 });
+        append(&mut harness, 2, P0, 1, &[8]);
+        harness.run_for(SECOND * 2);
+        assert_eq!(read(&harness).last().map(|(_, value)| *value), Some(8));
+        assert_eq!(refreshes(&harness) > before, !has_read);
+    }
+}
+
+#[test]
 fn after_a_rebootstrap_nothing_is_fetched_until_metadata_name_a_leader() {
     for (strategy, without_metadata) in [("none", 1), ("rebootstrap", 0)] {
         let mut config = ConsumerConfig::default();

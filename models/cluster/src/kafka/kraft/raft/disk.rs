@@ -46,6 +46,8 @@ pub(super) struct Disk {
     formatted: Voters,
     /// Whether this disk replaces a lost one and has not been used yet.
     pub(super) is_replacement: bool,
+    /// Whether the log has a producer snapshot, which every recovery and every clean shutdown writes.
+    pub(super) has_producer_snapshot: bool,
     /// The in-memory election state.
     pub(super) election: Election,
     /// The election state on disk. The file is written to a temporary name, flushed and renamed.
@@ -78,6 +80,28 @@ impl Disk {
     /// Returns whether the thread is waiting for a flush.
     pub(super) fn is_busy(&self) -> bool {
         !self.under_way.is_empty()
+    }
+
+    /// Recovers the log as Kafka 4 does, and returns whether that has discarded records.
+    ///
+    /// Recovery ends by writing a producer snapshot. `LogLoader.recoverLog` takes an `IOException` from that for a
+    /// corrupt segment, and empties the segment. The metadata log is recovered from its first segment at every start.
+    pub(super) fn discards_log_if_full(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let end = self.log.end();
+        if end == 0 {
+            return false;
+        }
+        // An earlier snapshot is deleted first, which makes room for the new one.
+        let room = if self.has_producer_snapshot { 0 } else { ctx.disk.block };
+        let is_full = match ctx.disk.failing {
+            Some(error) => error == DiskError::Full,
+            None => ctx.disk.used.saturating_add(room) > ctx.disk.capacity && room > 0,
+        };
+        self.has_producer_snapshot = !is_full;
+        if is_full {
+            ctx.free(self.log.discard());
+        }
+        self.log.end() < end
     }
 
     /// Stores the epoch, the vote and the leader.

@@ -182,6 +182,14 @@ impl Raft {
         if std::mem::take(&mut self.disk.is_replacement) && self.is_controller() {
             ctx.observe(Observation::QuorumDiskReplaced { votes: self.is_voter() });
         }
+
+        // The set of bug flags is closed, so every release since 4.0 has this bug. Only idealised Kafka has no flags.
+        let mistakes_full_disk = self.spec.rules.supported_version.major >= 4 && self.spec.defects != Defects::NONE;
+        let from = self.disk.log().end();
+        if mistakes_full_disk && self.is_controller() && self.disk.discards_log_if_full(ctx) {
+            ctx.observe(Observation::QuorumLogDiscarded { from, to: self.disk.log().end() });
+        }
+
         self.take_first_role(ctx);
         // A killed process may have left unflushed records. Flush them now, because other nodes will count them as
         // replicated.
@@ -317,6 +325,7 @@ impl Raft {
 
     /// Applies a crash. Returns whether any written data was lost.
     pub fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
+        self.disk.has_producer_snapshot |= self.stopping.is_some();
         let lost = self.disk.crash(loss, random);
         *self = Self::with_disk(Arc::clone(&self.spec), std::mem::take(&mut self.disk));
         lost

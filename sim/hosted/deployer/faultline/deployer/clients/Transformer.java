@@ -10,6 +10,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /**
  * The output side of a consume-transform-produce application. It writes one record for each that
@@ -59,9 +60,15 @@ final class Transformer {
     if (isHurried || transactions.nanosUntilDue() == 0) {
       end();
     }
-    if (mustRewind && !isStopped()) {
+    if (!mustRewind || isStopped()) {
+      return;
+    }
+    try {
       reader.rewind();
       mustRewind = false;
+    } catch (UnknownMemberIdException error) {
+      // With KIP-848, a fenced member cannot fetch offsets. The next poll joins the group again.
+      System.err.println("The rewind failed: " + error);
     }
   }
 

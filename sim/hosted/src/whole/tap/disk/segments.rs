@@ -147,7 +147,9 @@ impl Segments {
     /// Returns the log's offsets; `None` while it has no segment.
     pub(in crate::whole::tap) fn offsets(&self) -> Option<Range<u64>> {
         let (last, segment) = self.live.last_key_value()?;
-        let first = self.swap().map(|it| it.base_offset).into_iter().chain(self.live.keys().next().copied()).min()?;
+        let (&first, _) = self.live.first_key_value()?;
+        // During a swap, the cleaned segment already stands for the deleted ones.
+        let first = self.swap().map_or(first, |cleaned| cleaned.base_offset.min(first));
         Some(first..segment.end(*last))
     }
 

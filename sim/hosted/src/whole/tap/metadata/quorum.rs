@@ -15,7 +15,7 @@ use faultline_types::kafka::kraft::records::Record;
 use faultline_types::observation::{Observation, QuorumRole};
 use serde::Deserialize;
 
-use super::records::{Decoder, VoterSet, voters_in};
+use super::records::{Decoder, VoterSet, is_idle, voters_in};
 use crate::whole::tap::disk::paths::LogFile;
 use crate::whole::tap::disk::segments::{Effect, Segments};
 use crate::whole::tap::fields::Uuid;
@@ -217,6 +217,12 @@ impl Quorum {
             let digest = u64::from(epoch.cast_unsigned()) << u32::BITS | u64::from(batch.crc);
             let records = (next_offset - base_offset) as u32;
             seen.observe(process, Observation::QuorumAppend { base_offset, epoch, records, digest });
+
+            // The only voter of a quorum commits before its fsync (`single-voter-commits-early`), and the broker of a
+            // combined node learns of that without any message. An idle batch can wait, since its loss harms nobody.
+            if self.voter(process).is_alone() && !is_idle(batch)? {
+                self.commit(process, next_offset, seen);
+            }
         }
         Some(())
     }
@@ -306,15 +312,6 @@ impl Quorum {
         }
     }
 
-    /// Handles a response with a change that is not known to be committed. The only voter of a quorum commits before its
-    /// fsync (`single-voter-commits-early`), so its response is the first sign of that.
-    pub(in crate::whole::tap) fn on_early_answer(&mut self, seen: &mut Seen) {
-        let is_alone = |voter: &Voter| voter.term.as_ref().is_some_and(|term| term.voters.len() == 1);
-        if let Some((&process, voter)) = self.voters.iter().find(|(_, voter)| is_alone(voter)) {
-            self.commit(process, voter.end, seen);
-        }
-    }
-
     /// Handles a leader's response, which has confirmed a controller's log up to `fetch_offset`.
     pub(in crate::whole::tap) fn on_confirmed(
         &mut self,
@@ -381,6 +378,10 @@ impl Quorum {
 }
 
 impl Voter {
+    fn is_alone(&self) -> bool {
+        self.term.as_ref().is_some_and(|term| matches!(*term.voters, [(id, _)] if id == self.id))
+    }
+
     /// Follows the end of its segments, which a snapshot may also move forward.
     fn truncate(&mut self) {
         if let Some(offsets) = self.segments.offsets() {

@@ -21,6 +21,7 @@ use crate::whole::tap::store::{Change, state_of};
 const UNREGISTER_BROKER: usize = 1;
 const TOPIC: usize = 2;
 const CONFIG: usize = 4;
+const NO_OP: u8 = 20;
 
 /// The newest known version of each type of record that is read.
 const VERSIONS: [(usize, usize); 10] =
@@ -46,6 +47,13 @@ pub(super) fn voters_in(batch: &LogBatch<'_>) -> Option<Option<VoterSet>> {
         })?;
     }
     Some(last)
+}
+
+/// Returns whether a batch changes no metadata; `None` if it has an unknown format.
+pub(super) fn is_idle(batch: &LogBatch<'_>) -> Option<bool> {
+    // A record begins with the version of its frame and its type.
+    let idle = batch.map_records(|_, value| Some(batch.is_control() || value.get(1) == Some(&NO_OP)))?;
+    Some(!idle.contains(&false))
 }
 
 fn voter(it: &mut Fields<'_>) -> Option<(BrokerId, Uuid)> {

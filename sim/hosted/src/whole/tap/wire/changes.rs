@@ -82,11 +82,6 @@ impl End<'_> {
         })?;
 
         for (id, answer) in answers {
-            let stored = self.cluster.store.partition(id).map(|stored| stored.latest().partition_epoch);
-            if answer.as_ref().is_some_and(|answer| stored < Some(answer.partition_epoch)) {
-                self.cluster.quorum.on_early_answer(self.seen);
-                self.cluster.apply_commits(self.seen);
-            }
             if let Some((replica, epoch)) = self.cluster.partition(id).of(self.server.process).zip(epochs.get(&id)) {
                 replica.on_answer(*epoch, answer, self.seen);
             }

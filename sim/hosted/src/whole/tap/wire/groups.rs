@@ -36,8 +36,11 @@ impl End<'_> {
 
     pub(super) fn on_committed(&mut self, commit: Commit, asked: Tick, message: &Message) -> Option<()> {
         let response: OffsetCommitResponse = message.decode()?;
-        let is_accepted = response.topics.iter().flat_map(|topic| &topic.partitions).all(|it| it.error_code == 0);
-        let Some(id) = self.cluster.offsets_partition(&commit.group).filter(|_| is_accepted) else { return Some(()) };
+        let mut answers = response.topics.iter().flat_map(|topic| &topic.partitions);
+        if answers.any(|answer| answer.error_code != 0) {
+            return Some(());
+        }
+        let Some(id) = self.cluster.offsets_partition(&commit.group) else { return Some(()) };
 
         let subject = Subject::Offsets(commit.group.clone(), commit.offsets.clone());
         let coordinator = self.server.process;

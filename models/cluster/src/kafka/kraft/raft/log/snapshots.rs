@@ -99,6 +99,14 @@ impl Log {
         old
     }
 
+    /// Drops the records that the newest snapshot does not cover. Returns the bytes freed.
+    pub(in crate::kafka::kraft::raft) fn discard(&mut self) -> u64 {
+        match self.latest_snapshot().cloned() {
+            Some(latest) => self.begin_with(Arc::clone(&latest)).saturating_sub(latest.size().into()),
+            None => self.truncate(0),
+        }
+    }
+
     /// On startup, restarts the log from the newest snapshot if the log ends before it (`truncateToLatestSnapshot`).
     pub(super) fn recover(&mut self) {
         if let Some(latest) = self.latest_snapshot().filter(|latest| latest.id.end_offset > self.end).cloned() {
