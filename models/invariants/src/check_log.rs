@@ -367,7 +367,7 @@ impl Permit {
             Self::NotIdempotent => "enable.idempotence=false: retries may duplicate or reorder records (KIP-98)",
             Self::ForgetfulQuorum => {
                 "known hazard: a ZooKeeper server or a controller in controller.quorum.voters restarted with an empty \
-                 disk, or a controller of Kafka 4 on a full one, and the next leader lacked committed data"
+                 disk, or a controller of Kafka 4 on a full or failing one, and the next leader lacked committed data"
             }
             Self::LastKnownLeader => {
                 "known hazard: no cleanly stopped replica was left, so the last known leader was elected \

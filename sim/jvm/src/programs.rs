@@ -84,6 +84,8 @@ struct Place {
     is_watched: bool,
     is_paused: bool,
     is_terminating: bool,
+    /// Whether the program has reported an incident after a failure of its disk.
+    had_disk_error: bool,
     /// The status with which the program has exited, until the engine has taken it down.
     status: Option<i32>,
     /// The last crash that lost data. A joined process reports the same loss.
@@ -101,6 +103,7 @@ impl Place {
             is_watched: false,
             is_paused: false,
             is_terminating: false,
+            had_disk_error: false,
             status: None,
             lost_data: None,
             sockets: Sockets::default(),
@@ -142,7 +145,10 @@ impl State {
     fn sort_out(&mut self, unit: UnitId, effect: Effect) -> Option<Effect> {
         let event = match effect {
             Effect::Line(line) => Event::Line(line),
-            Effect::Incident(incident) => Event::Incident(*incident),
+            Effect::Incident(incident) => {
+                self.place(unit).had_disk_error |= incident.had_disk_error;
+                Event::Incident(*incident)
+            }
             Effect::File(path, change) => Event::Io(Io::File { path, change }),
             effect => {
                 match &effect {
@@ -229,6 +235,7 @@ impl State {
                 ctx.exit(match status {
                     _ if place.is_terminating => TERMINATED,
                     0 => "exit status 0",
+                    _ if place.had_disk_error => "a disk error",
                     1 => "exit status 1",
                     _ => "an exit status above 1",
                 });

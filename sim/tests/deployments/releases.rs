@@ -134,16 +134,23 @@ fn a_failed_log_directory_is_not_failed_over_before_3_7() {
 }
 
 #[test]
-fn controllers_that_restart_on_full_disks_discard_their_metadata_since_4_0() {
-    let faults = "- {at: 5s, for: 30s, fault: fail-disk, host: [controller1.a, controller2.b, controller3.c], errno: ENOSPC}";
-    let file = format!("base: three-zones\nsupervisor: {{restart: 2s}}\nschedule:\n  faults:\n    {faults}\n");
-    for (version, is_affected) in [("3.9.1", false), ("4.0.0", true), ("4.4.0", true), ("fixed", false)] {
+fn controllers_that_restart_on_full_or_failing_disks_discard_their_metadata_since_4_0() {
+    let cases = [
+        ("3.9.1", "errno: ENOSPC", false),
+        ("4.0.0", "errno: ENOSPC", true),
+        ("4.4.0", "ops: [sync]", true),
+        ("4.4.0", "errno: EROFS", false),
+        ("fixed", "errno: ENOSPC", false),
+    ];
+    for (version, failure, is_affected) in cases {
+        let hosts = "[controller1.a, controller2.b, controller3.c]";
+        let fault = format!("{{at: 5s, for: 30s, fault: fail-disk, host: {hosts}, {failure}}}");
+        let file = format!("base: three-zones\nsupervisor: {{restart: 2s}}\nschedule: {{faults: [{fault}]}}\n");
         let args = format!("run mine.yaml --topics 1 --rate 5 --kafka-version {version} -v");
         let (_, text) = sim(&args, &[("mine.yaml", &file)]);
-        assert!(text.contains("controller101 exits"), "{version}: {text}");
-        for phrase in ["restarts on a full disk, and discards", "ommitted metadata was lost"] {
-            assert_eq!(text.contains(phrase), is_affected, "{version}: {text}");
-        }
+        assert!(text.contains("exits"), "{version}, {failure}: {text}");
+        assert_eq!(text.contains("of its metadata log"), is_affected, "{version}, {failure}: {text}");
+        assert_eq!(text.contains("ommitted metadata was lost"), is_affected, "{version}, {failure}: {text}");
     }
 }
 

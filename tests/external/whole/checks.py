@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from common import JARS, LIGHT, RELEASES, SIM, expect, patch
+from common import JARS, LIGHT, RELEASES, SIM, SMALL, expect, patch
 
 WAN = ("fuzz", "wan-cut-two-controllers", "--keep-configuration", "--profile=wan", "--topics=1", "--rate=10")
 KILL = ("--fault=kill broker1 for 10s", *LIGHT)
@@ -66,7 +66,7 @@ def fenced_member(work: Path) -> None:
 
 def full_disk(work: Path) -> None:
     """Controllers of Kafka 4 that restart on full disks discard their metadata logs, and those of 3.9 keep them."""
-    run = ("run", Path(__file__).with_name("small.yaml"), "--fault=fail-disk brokers errno=ENOSPC at 5s for 20s")
+    run = ("run", SMALL, "--fault=fail-disk brokers errno=ENOSPC at 5s for 20s")
     expect(work, 1, "K-LEADER-COMPLETE", *run, "--kafka-jars=4.4.0")
     expect(work, 0, "Nothing was lost", *run, JARS)
 
@@ -79,6 +79,10 @@ def causes(work: Path) -> None:
     expect(work, 0, "INVALID_TIMESTAMP", *run, "--fault=clock-jump app-site 2h for 10s")
     (work / "server.properties").write_text(node + "num.network.threads=-1\n")
     expect(work, 2, "num.network.threads", *run)
+
+    # ZooKeeper mode generates the id 1001 for a broker without one.
+    (work / "server.properties").write_text("zookeeper.connect=zookeeper:2181\n")
+    expect(work, 0, "a disk error", *run, "--fault=fail-disk broker1001 for 10s", "-v")
 
     # The followers had these records, so `acks=1` is not to blame.
     blackout = "--fault=host-crash brokers unsynced=lose for 10s"

@@ -12,6 +12,7 @@ ROOT = Path(__file__).resolve().parents[3]
 # The newest release that has both modes.
 JARS = "--kafka-jars=3.9.1"
 LIGHT = ("--topics=1", "--rate=5")
+SMALL = Path(__file__).resolve().with_name("small.yaml")
 RELEASES = Path(os.environ["XDG_CACHE_HOME"]) / "faultline/releases"
 
 

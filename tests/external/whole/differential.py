@@ -16,17 +16,17 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from common import SIM, results, sim
+from common import SIM, SMALL, results, sim
 
 Metrics = dict[str, Any]
 
 KEPT = ("--keep-configuration", "--topics=1", "--partitions=4", "--rate=5", "--duration=60s")
 # Each family has its share of 100 schedules, its release, and its other arguments of `sim fuzz`.
 FAMILIES = {
-    "clusters": (20, "3.9.1", ("--duration=60s",)),
-    "applications": (20, "4.1.2", ("three-zones", "--profile=applications", "--duration=60s")),
-    "kraft": (20, "4.1.2", ("kraft-stretch-cluster", *KEPT)),
-    "kraft-acks-1": (20, "4.1.2", ("kraft-stretch-cluster", *KEPT, "--profile=wan", "--set=acks=1")),
+    "clusters": (15, "3.9.1", ("--duration=60s",)),
+    "applications": (15, "4.1.2", ("three-zones", "--profile=applications", "--duration=60s")),
+    "kraft": (35, "4.4.0", (str(SMALL), "--duration=40s")),
+    "kraft-acks-1": (15, "4.1.2", ("kraft-stretch-cluster", *KEPT, "--profile=wan", "--set=acks=1")),
     "zookeeper-acks-1": (18, "3.9.1", ("stretch-cluster", *KEPT, "--set=acks=1")),
     "mirror": (2, "3.9.1", ("mirror-wan-cut", *KEPT, "--profile=wan")),
 }

@@ -1,6 +1,7 @@
 """Plant mistakes and fixed bugs in Kafka 4.4.0, and fuzz until each shows in a schedule that passes without it."""
 
 import argparse
+import functools
 import json
 import re
 import subprocess
@@ -9,18 +10,34 @@ import time
 from pathlib import Path
 from typing import Any
 
-from common import ROOT, SIM, expect, patch, results, sim
+from common import ROOT, SIM, SMALL, expect, patch, results, sim
 
 RELEASE = "4.4.0"
 UNPATCHED = f"--kafka-jars={RELEASE}"
 PATCHED = ("--kafka-jars=patched", UNPATCHED)
 LISTS = (ROOT / "tests/external/hosted/mistakes.json", Path(__file__).with_name("fixed-bugs.json"))
-FUZZ = ("fuzz", Path(__file__).resolve().with_name("small.yaml"), "--duration=40s", "--jobs=1")
+FUZZ = ("fuzz", SMALL, "--duration=40s", "--jobs=1")
+# Seed 0 fails on the unmodified jars, and costs as much as ten others.
+FIRST_SEED = 1
+
+
+@functools.cache
+def passes_unpatched(seed: int) -> bool:
+    """Return whether a schedule passes on the unmodified jars."""
+    with tempfile.TemporaryDirectory() as directory:
+        return sim(Path(directory), *FUZZ, UNPATCHED, f"--seeds={seed}..{seed + 1}")[0] == 0
 
 
 def search(work: Path, schedules: int, seconds: int) -> tuple[dict[str, Any] | None, int]:
     """Return the first result that fails only with the patch, if there is one, and the number of schedules that ran."""
-    words = (SIM, *FUZZ, *PATCHED, f"--seeds=0..{schedules}", f"--for={seconds}s", "--out=campaign")
+    words = (
+        SIM,
+        *FUZZ,
+        *PATCHED,
+        f"--seeds={FIRST_SEED}..{FIRST_SEED + schedules}",
+        f"--for={seconds}s",
+        "--out=campaign",
+    )
     seen: set[int] = set()
     with (
         (work / "errors").open("w") as errors,
@@ -33,7 +50,7 @@ def search(work: Path, schedules: int, seconds: int) -> tuple[dict[str, Any] | N
             for seed, result in results(work / "campaign").items():
                 is_new = seed not in seen
                 seen.add(seed)
-                if is_new and result["failure"] and sim(work, *FUZZ, UNPATCHED, f"--seeds={seed}..{seed + 1}")[0] == 0:
+                if is_new and result["failure"] and passes_unpatched(seed):
                     campaign.kill()
                     return result, len(seen)
     if status not in (0, 1):
@@ -70,8 +87,9 @@ def main() -> None:
             outcome = f"NOT FOUND in {count} schedules"
             if result:
                 found += 1
-                outcome = f"{result['failure']['law']} at seed {result['seed']}, with {result['failure']['faults']} faults"
-                outcome += shrink(work, result["failure"]["replay"], args.shrink) if args.shrink else ""
+                failure = result["failure"]
+                outcome = f"{failure['law']} at seed {result['seed']}, with {failure['faults']} faults"
+                outcome += shrink(work, failure["replay"], args.shrink) if args.shrink else ""
         print(f"{mistake['name']}: {outcome}", flush=True)
     print(f"Fuzzing found {found} of {len(args.positions)} mistakes.")
 

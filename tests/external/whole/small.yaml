@@ -32,4 +32,4 @@ workload:
   consumers:
     - {host: app, options: {auto.offset.reset: earliest, request.timeout.ms: 10000}}
 
-phases: {warm_up: 10s}
+phases: {warm_up: 10s, quiet_limit: 120s}

@@ -314,7 +314,7 @@ impl InvariantChecker {
                 }
                 ack_stable::finish(partition, records, views, &mut check_log);
             }
-            write_resolved::finish(partition, records, views, &mut check_log);
+            write_resolved::finish(partition, records, &self.transactions, views, &mut check_log);
         }
         check_log.set_duplicate_broker(false);
         if let Some(why) = unreliable {

@@ -1,21 +1,32 @@
 //! L-WRITE-RESOLVED: a running producer completes every send, with success or failure, within `max.block.ms` plus
 //! `delivery.timeout.ms`.
+//!
+//! A send in a transaction has no such deadline. The sender expires no batch while it retries a request to a
+//! coordinator (`Sender.runOnce`), and does that for as long as the coordinator is unavailable.
 
 use crate::check_log::{CheckLog, Invariant};
+use crate::transactions::TxnInvariants;
 use crate::views::Views;
 use crate::views::records::Records;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyWriteIsAcceptedOrRejected";
 
 /// Checks a partition's complete history.
-pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
+pub(crate) fn finish(
+    partition: usize,
+    records: &Records,
+    transactions: &TxnInvariants,
+    views: Views<'_>,
+    check_log: &mut CheckLog,
+) {
     let limit = views.roster.config.delivery;
     for (id, value) in records.sent() {
         let Some((process, incarnation)) = value.sender else { continue };
         let is_alive = views.processes.is_up(process)
             && views.processes.incarnation(process) == incarnation
             && !views.roster.is_lost(process);
-        if value.resolved.is_none() && (!is_alive || views.at - value.sent_at <= limit) {
+        let is_due = is_alive && views.at - value.sent_at > limit;
+        if value.resolved.is_none() && (!is_due || transactions.may_be_aborted(id)) {
             continue;
         }
         check_log.record_checks(Invariant::WriteResolved, 1);

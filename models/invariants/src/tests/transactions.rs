@@ -214,6 +214,19 @@ fn each_invariant_fails_only_on_its_own_violation() {
 }
 
 #[test]
+fn a_send_in_a_transaction_may_outlast_its_delivery_timeout() {
+    for is_in_transaction in [true, false] {
+        let mut log = Log::new();
+        if is_in_transaction {
+            log.begin();
+        }
+        log.history.send(1);
+        log.history.pass(181);
+        assert_eq!(log.violated().contains(&Invariant::WriteResolved), !is_in_transaction);
+    }
+}
+
+#[test]
 fn interleaved_writes_are_an_allowed_write_cycle() {
     for (is_interleaved, cycles) in [(false, 0), (true, 1)] {
         let mut log = Log::new();

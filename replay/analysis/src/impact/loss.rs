@@ -517,8 +517,8 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> TypedCause {
                  in-sync replica."
             ),
             Some(
-                "Use min.insync.replicas=2, so that no record is acknowledged with a single copy. Only eligible leader \
-                 replicas (KIP-966, Kafka 4.1) also keep such a broker from being elected.",
+                "Use min.insync.replicas=2, so that no record is acknowledged with a single copy. With eligible leader \
+                 replicas (KIP-966, Kafka 4.1), the replica that has the second copy is then elected instead.",
             ),
         ),
         CauseId::DiskLost => (

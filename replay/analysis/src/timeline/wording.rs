@@ -395,7 +395,8 @@ fn controller(who: &str, what: &Observation) -> Option<(&'static str, String)> {
             format!("{who} came back without its disk: {meaning}")
         }
         Observation::QuorumLogDiscarded { from, to } => {
-            format!("{who} restarts on a full disk, and discards {} of its metadata log", many(from - to, "record"))
+            let records = many(from - to, "record");
+            format!("{who} restarts on a full or failing disk, and discards {records} of its metadata log")
         }
         Observation::MetadataSnapshotLoaded { from: 0, end, .. } => {
             format!("{who} has no metadata, and loads a snapshot of {}", many(*end, "record"))

@@ -21,6 +21,9 @@ pub(super) const ZOOKEEPER_DIR: &str = "data";
 /// The directory of a metadata log that is in none of the log directories.
 const METADATA_DIR: &str = "metadata";
 
+/// The default of `reserved.broker.max.id`.
+const MAX_RESERVED_ID: i32 = 1000;
+
 /// Properties that save memory and disk space. No run has enough keys to fill the cleaner's buffer, or enough bytes to
 /// fill an index.
 const SMALL_KAFKA: [(&str, &str); 2] =
@@ -173,6 +176,10 @@ impl Node<'_> {
         let servers = sids.filter_map(|sid| self.deployment().zookeeper(*sid));
         let addresses = servers.map(|server| format!("{}:{}", self.layout.host(server), ZK_CLIENT_PORT.0));
         file.set("broker.id", self.id);
+        // A broker without an id gets one above `reserved.broker.max.id`, which a file may state only with this.
+        if self.id.0 > MAX_RESERVED_ID {
+            file.set("broker.id.generation.enable", false);
+        }
         file.set("listeners", format!("PLAINTEXT://:{}", KAFKA_PORT.0));
         file.set("zookeeper.connect", Vec::from_iter(addresses).join(","));
     }

@@ -8,7 +8,7 @@ use faultline_observer::kafka_protocol::protocol::Encodable;
 use faultline_scenario::Scenario;
 use faultline_types::id::{BrokerId, Topic, ValueId};
 use faultline_types::kafka::protocol::LeaderAndIsr;
-use faultline_types::observation::ReplicaRole;
+use faultline_types::observation::{QuorumRole, ReplicaRole};
 use faultline_types::ports::KAFKA_PORT;
 
 use super::disk::paths::{LogFile, Stage};
@@ -160,6 +160,31 @@ fn a_restart_loads_the_whole_batches_that_a_power_loss_has_left() {
 
     let loaded = Observation::LogLoaded { partition: PARTITION, log_start: 0, leo: 1, high_watermark: 0 };
     assert_eq!(broker.handle(Event::Started), [loaded]);
+}
+
+#[test]
+fn a_restarted_leader_of_the_quorum_has_resigned_even_if_it_failed_to_store_a_later_epoch() {
+    let mut node = Broker::new();
+    let controller = node.layout.deployment_of(node.process.cluster).controllers().next().unwrap().1;
+    node.process = node.layout.process(controller).clone();
+    let mut start = |states: &[(i32, i32, i32)]| {
+        node.handle(Event::Started);
+        let mut roles = Vec::new();
+        for (leader, epoch, voted) in states {
+            let text = format!(r#"{{"leaderId":{leader},"leaderEpoch":{epoch},"votedId":{voted}}}"#);
+            let change = FileChange::Written(0, text.into_bytes().into());
+            for what in node.file("data0/__cluster_metadata-0/quorum-state.tmp", change) {
+                if let Observation::QuorumRole { role, .. } = what {
+                    roles.push(role);
+                }
+            }
+        }
+        node.handle(Event::Ended { status: Some(1) });
+        roles
+    };
+    let roles = start(&[(-1, 1, 101), (101, 1, 101), (102, 2, -1)]);
+    assert_eq!(roles, [QuorumRole::Candidate, QuorumRole::Leader, QuorumRole::Follower]);
+    assert_eq!(start(&[(101, 1, 101)]), [QuorumRole::Resigned]);
 }
 
 #[test]

@@ -80,7 +80,7 @@ impl Teller<'_> {
         } else if loss.causes.contains(&CauseId::ManualElection) {
             ", although it was not in the ISR"
         } else if shortened.is_some() {
-            ", since the controller did not know that its log had shrunk"
+            ", although its log had shrunk"
         } else {
             ""
         };

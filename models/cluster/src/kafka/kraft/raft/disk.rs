@@ -82,26 +82,9 @@ impl Disk {
         !self.under_way.is_empty()
     }
 
-    /// Recovers the log as Kafka 4 does, and returns whether that has discarded records.
-    ///
-    /// Recovery ends by writing a producer snapshot. `LogLoader.recoverLog` takes an `IOException` from that for a
-    /// corrupt segment, and empties the segment. The metadata log is recovered from its first segment at every start.
-    pub(super) fn discards_log_if_full(&mut self, ctx: &mut Ctx<'_>) -> bool {
-        let end = self.log.end();
-        if end == 0 {
-            return false;
-        }
-        // An earlier snapshot is deleted first, which makes room for the new one.
-        let room = if self.has_producer_snapshot { 0 } else { ctx.disk.block };
-        let is_full = match ctx.disk.failing {
-            Some(error) => error == DiskError::Full,
-            None => ctx.disk.used.saturating_add(room) > ctx.disk.capacity && room > 0,
-        };
-        self.has_producer_snapshot = !is_full;
-        if is_full {
-            ctx.free(self.log.discard());
-        }
-        self.log.end() < end
+    /// Drops the records that the newest snapshot does not cover.
+    pub(super) fn discard_log(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.free(self.log.discard());
     }
 
     /// Stores the epoch, the vote and the leader.

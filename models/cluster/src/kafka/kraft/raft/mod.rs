@@ -24,6 +24,7 @@ mod leader;
 mod log;
 mod network;
 mod poll;
+mod recovery;
 mod role;
 mod snapshots;
 mod upgrade;
@@ -135,6 +136,8 @@ pub struct Raft {
     change_end: Option<VoterChangeEnd>,
     /// The deadline for handing over leadership, set once shutdown begins.
     stopping: Option<Instant>,
+    /// The time until which its first fsync stands for that of its recovery.
+    recovers_until: Option<Instant>,
 }
 
 impl Raft {
@@ -174,6 +177,7 @@ impl Raft {
             alarm: None,
             change_end: None,
             stopping: None,
+            recovers_until: None,
         }
     }
 
@@ -182,14 +186,7 @@ impl Raft {
         if std::mem::take(&mut self.disk.is_replacement) && self.is_controller() {
             ctx.observe(Observation::QuorumDiskReplaced { votes: self.is_voter() });
         }
-
-        // The set of bug flags is closed, so every release since 4.0 has this bug. Only idealised Kafka has no flags.
-        let mistakes_full_disk = self.spec.rules.supported_version.major >= 4 && self.spec.defects != Defects::NONE;
-        let from = self.disk.log().end();
-        if mistakes_full_disk && self.is_controller() && self.disk.discards_log_if_full(ctx) {
-            ctx.observe(Observation::QuorumLogDiscarded { from, to: self.disk.log().end() });
-        }
-
+        self.recover_log(ctx);
         self.take_first_role(ctx);
         // A killed process may have left unflushed records. Flush them now, because other nodes will count them as
         // replicated.
@@ -236,6 +233,7 @@ impl Raft {
         let voted = self.disk.vote();
         let (start, end) = (self.disk.log().start(), self.disk.log().end());
         let Some(result) = self.disk.complete(ctx, token, result) else { return false };
+        self.on_first_sync(ctx, result);
         if result.is_err() {
             ctx.exit(DISK_FAILED);
         } else {

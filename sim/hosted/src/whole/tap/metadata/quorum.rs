@@ -49,6 +49,8 @@ struct Voter {
     end: u64,
     high_watermark: u64,
     election: Option<Election>,
+    /// Whether it has written no election state since its start.
+    is_starting: bool,
     /// The epoch and the candidate of its last vote.
     vote: Option<(i32, BrokerId)>,
     term: Option<Term>,
@@ -124,6 +126,7 @@ impl Quorum {
 
     pub(in crate::whole::tap) fn on_started(&mut self, process: ProcessId) {
         let voter = self.voter(process);
+        voter.is_starting = true;
         voter.segments.recover();
         voter.truncate();
     }
@@ -232,9 +235,11 @@ impl Quorum {
         let voter = self.voter(process);
         let Election { leader_id, leader_epoch: epoch, voted_id } = election;
         let before = voter.election.replace(election);
+        let is_first = std::mem::take(&mut voter.is_starting);
         let role = match leader_id {
             _ if leader_id != voter.id && leader_id.0 >= 0 => QuorumRole::Follower,
-            // A restarted leader keeps its epoch, and does not lead in it.
+            // A restarted leader keeps its epoch, and does not lead in it. It may have failed to store a later one.
+            _ if leader_id == voter.id && is_first => QuorumRole::Resigned,
             _ if before.is_some_and(|it| (it.leader_id, it.leader_epoch) == (voter.id, epoch)) => QuorumRole::Resigned,
             _ if leader_id == voter.id => QuorumRole::Leader,
             _ if voted_id == voter.id => QuorumRole::Candidate,

@@ -157,7 +157,13 @@ impl Replica {
     }
 
     /// Handles the controller's answer to its request in `leader_epoch`. `None` is a refusal.
-    pub(in crate::whole::tap) fn on_answer(&mut self, leader_epoch: i32, answer: Option<Proposal>, seen: &mut Seen) {
+    pub(in crate::whole::tap) fn on_answer(
+        &mut self,
+        leader_epoch: i32,
+        answer: Option<Proposal>,
+        is_kraft: bool,
+        seen: &mut Seen,
+    ) {
         let Role::Leader(Term { epoch, proposal: Some((request, is_open @ true)), .. }) = &mut self.role else {
             return;
         };
@@ -165,7 +171,10 @@ impl Replica {
             return;
         }
         *is_open = false;
-        let stored = answer.as_ref().map(|answer| answer.partition_epoch);
+        // A KRaft controller must refuse a request that is based on an old state, so its success vouches for the next
+        // version. A ZooKeeper-mode controller also confirms such a request if the ISR is the stored one.
+        let newest = if is_kraft { request.partition_epoch.saturating_add(1) } else { i32::MAX };
+        let stored = answer.as_ref().map(|answer| answer.partition_epoch.min(newest));
         let isr = answer.map_or_else(|| Arc::clone(&request.isr), |answer| answer.isr);
         seen.observe(self.process, Observation::IsrChangeEnd { partition: self.id, leader_epoch, isr, stored });
     }

@@ -15,6 +15,7 @@ use faultline_invariants::Source;
 use faultline_jvm::FileChange;
 use faultline_types::id::{BrokerId, ProcessId, TopicId, TopicPartition, ValueId};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::observation::Observation;
 
 pub(super) use self::leader::Proposal;
@@ -277,15 +278,22 @@ impl Partition {
         if acks == Acks::All && offsets.end <= replica.log.end() {
             self.update(process, seen, |replica, seen| replica.commit(offsets.end, asked, seen));
         }
-        // The leader's own ISR is not visible, but each of its members has had the batch.
-        let copies = self.replicas.values().filter(|replica| replica.reach >= offsets.end).count();
+        let (high_watermark, members) = if acks == Acks::All {
+            // The leader's own ISR is not visible, but each of its members has had the batch.
+            (offsets.end, self.replicas.values().filter(|replica| replica.reach >= offsets.end).count())
+        } else {
+            let replica = &self.replicas[&process];
+            let is_its_epoch = |state: &LeaderAndIsr| Some(state.leader_epoch) == replica.leader_epoch();
+            let state = store.partition(self.id).and_then(|stored| stored.find(is_its_epoch));
+            (replica.high_watermark, state.map_or(1, |state| state.isr.len()))
+        };
         let acknowledgement = Observation::Acknowledge {
             partition: self.id,
             base_offset: offsets.start,
             records: (offsets.end - offsets.start) as u32,
             acks,
-            high_watermark: offsets.end,
-            maximal_isr: copies as u32,
+            high_watermark,
+            maximal_isr: members as u32,
             min_isr: store.lowest_min_isr(self.id),
         };
         seen.observe(process, acknowledgement);

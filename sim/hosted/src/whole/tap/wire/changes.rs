@@ -81,9 +81,10 @@ impl End<'_> {
             Some(Some(Proposal { leader_epoch, isr, partition_epoch: it.int()? }).filter(|_| error == 0))
         })?;
 
+        let is_kraft = self.cluster.store.is_kraft;
         for (id, answer) in answers {
             if let Some((replica, epoch)) = self.cluster.partition(id).of(self.server.process).zip(epochs.get(&id)) {
-                replica.on_answer(*epoch, answer, self.seen);
+                replica.on_answer(*epoch, answer, is_kraft, self.seen);
             }
         }
         Some(())
