@@ -7,7 +7,7 @@ use crate::{lightened, run, scenario};
 
 /// Scenario, seed and fingerprint under the scenario's own load, which also packs long histories.
 const FULL: &[(&str, u64, u64)] =
-    &[("stretch-cluster", 7, 0x060d_76db_fa4f_cb14), ("kraft-stretch-cluster", 1, 0x5a23_78fc_8794_fc46)];
+    &[("stretch-cluster", 7, 0x060d_76db_fa4f_cb14), ("kraft-stretch-cluster", 1, 0x6d5f_66a6_efd8_2f34)];
 /// Scenario, seed and fingerprint under a light load.
 const LIGHT: &[(&str, u64, u64)] = &[
     ("stretch-cluster", 4, 0x8bb8_5093_9e04_59fe),

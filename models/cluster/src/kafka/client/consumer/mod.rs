@@ -47,7 +47,7 @@ use crate::kafka::group::messages::Position;
 use crate::kafka::protocol::{ErrorCode, FetchedPartition, OffsetSpec, Response};
 use crate::messages::{Ctx, In, Timer};
 use faultline_types::chunked_set::ChunkedSet;
-use faultline_types::defect::Defect;
+use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, Group, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::cleanup::messages::{FetchDetails, split_details};
 use faultline_types::kafka::group::config::Rebalancing;
@@ -538,9 +538,10 @@ impl KafkaConsumer {
             _ if self.network.metadata.follow(index, fetched.current_leader) => {
                 self.on_leadership(index);
                 // The Java client drops the error of a partition that awaits validation (`FetchCollector.initialize`).
-                // It then refreshes no metadata, and so does not learn the new leaders of its other partitions.
-                let is_validating = self.partitions[index as usize].phase == Phase::Validate;
-                if !is_validating || self.spec.config.client != ClientProfile::Java {
+                // It then refreshes no metadata, and so does not learn the new leaders of its other partitions. This
+                // bug has no flag, so only idealised Kafka, which has no flags at all, lacks it.
+                let has_bug = self.spec.config.client == ClientProfile::Java && self.spec.defects != Defects::NONE;
+                if !has_bug || self.partitions[index as usize].phase != Phase::Validate {
                     self.network.request_update();
                 }
             }

@@ -379,8 +379,11 @@ fn a_refused_fetch_goes_to_the_hinted_leader_although_the_metadata_name_none() {
 
 #[test]
 fn a_hint_refreshes_the_metadata_only_if_there_is_no_position_to_validate() {
-    for has_read in [false, true] {
-        let mut harness = consumer(1, "earliest");
+    let released = Defects::NONE.with(Defect::MisroutedConnection);
+    for (defects, has_read, is_refreshed) in
+        [(released, false, true), (released, true, false), (Defects::NONE, true, true)]
+    {
+        let mut harness = consumer_with(1, "earliest", defects);
         for broker in [1, 2].into_iter().filter(|_| has_read) {
             append(&mut harness, broker, P0, 0, &[7]);
         }
@@ -396,7 +399,7 @@ fn a_hint_refreshes_the_metadata_only_if_there_is_no_position_to_validate() {
         append(&mut harness, 2, P0, 1, &[8]);
         harness.run_for(SECOND * 2);
         assert_eq!(read(&harness).last().map(|(_, value)| *value), Some(8));
-        assert_eq!(refreshes(&harness) > before, !has_read);
+        assert_eq!(refreshes(&harness) > before, is_refreshed);
     }
 }
 
