@@ -14,6 +14,7 @@ from pathlib import Path
 from common import JARS, LIGHT, RELEASES, SIM, SMALL, expect, patch
 
 WAN = ("fuzz", "wan-cut-two-controllers", "--keep-configuration", "--profile=wan", "--topics=1", "--rate=10")
+APPLICATIONS = ("fuzz", "three-zones", "--profile=applications", "--duration=60s", "--kafka-jars=4.1.2")
 KILL = ("--fault=kill broker1 for 10s", *LIGHT)
 LOGS = "--kafka-logs=logs"
 RELEASE = RELEASES / "kafka-3.9.1"
@@ -52,16 +53,13 @@ def single_voter(work: Path) -> None:
     run = ("run", "--cluster=*.properties", *LIGHT, "--kafka-jars=4.1.2")
     expect(work, 0, "Nothing was lost", *run, *faults)
 
-    # The broker of a combined node learns of a commit without any message.
-    for number, role in ((1, "broker"), (2, "broker"), (9, "broker,controller")):
-        (work / f"{number}.properties").write_text(node.format(number, role) + "replica.lag.time.max.ms=3000\n")
-    expect(work, 0, "Nothing was lost", *run, faults[0], "--fault=pause broker1 at 5s for 8s")
+    # This schedule has a combined node, whose broker learns of a commit without any message.
+    expect(work, 0, "No invariant was violated", *APPLICATIONS, "--seeds=1002..1003")
 
 
 def fenced_member(work: Path) -> None:
     """A transformer whose KIP-848 member was fenced joins again before it returns to the committed offsets."""
-    words = ("run", "exactly-once-pipeline", "--rate=5", "--set=group.protocol=consumer", "--kafka-jars=4.1.2")
-    expect(work, 0, "Nothing was lost", *words)
+    expect(work, 0, "No invariant was violated", *APPLICATIONS, "--seeds=1020..1021")
 
 
 def full_disk(work: Path) -> None:
