@@ -384,8 +384,9 @@ fn a_hint_refreshes_the_metadata_only_if_there_is_no_position_to_validate() {
         [(released, false, true), (released, true, false), (Defects::NONE, true, true)]
     {
         let mut harness = consumer_with(1, "earliest", defects);
-        for broker in [1, 2].into_iter().filter(|_| has_read) {
-            append(&mut harness, broker, P0, 0, &[7]);
+        if has_read {
+            append(&mut harness, 1, P0, 0, &[7]);
+            append(&mut harness, 2, P0, 0, &[7]);
         }
         harness.run_for(SECOND);
         let refreshes = |harness: &Harness<Node>| {

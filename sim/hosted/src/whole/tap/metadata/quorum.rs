@@ -222,7 +222,7 @@ impl Quorum {
             seen.observe(process, Observation::QuorumAppend { base_offset, epoch, records, digest });
 
             // The only voter of a quorum commits before its fsync (`single-voter-commits-early`), and the broker of a
-            // combined node learns of that without any message. An idle batch can wait, since its loss harms nobody.
+            // combined node learns of that without any message. An idle batch changes no metadata, so it can wait.
             if self.voter(process).is_alone() && !is_idle(batch)? {
                 self.commit(process, next_offset, seen);
             }
