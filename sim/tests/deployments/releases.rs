@@ -134,27 +134,6 @@ fn a_failed_log_directory_is_not_failed_over_before_3_7() {
 }
 
 #[test]
-fn controllers_that_restart_on_full_or_failing_disks_discard_their_metadata_since_4_0() {
-    let cases = [
-        ("3.9.1", "errno: ENOSPC", false),
-        ("4.0.0", "errno: ENOSPC", true),
-        ("4.4.0", "ops: [sync]", true),
-        ("4.4.0", "errno: EROFS", false),
-        ("fixed", "errno: ENOSPC", false),
-    ];
-    for (version, failure, is_affected) in cases {
-        let hosts = "[controller1.a, controller2.b, controller3.c]";
-        let fault = format!("{{at: 5s, for: 30s, fault: fail-disk, host: {hosts}, {failure}}}");
-        let file = format!("base: three-zones\nsupervisor: {{restart: 2s}}\nschedule: {{faults: [{fault}]}}\n");
-        let args = format!("run mine.yaml --topics 1 --rate 5 --kafka-version {version} -v");
-        let (_, text) = sim(&args, &[("mine.yaml", &file)]);
-        assert!(text.contains("exits"), "{version}, {failure}: {text}");
-        assert_eq!(text.contains("of its metadata log"), is_affected, "{version}, {failure}: {text}");
-        assert_eq!(text.contains("ommitted metadata was lost"), is_affected, "{version}, {failure}: {text}");
-    }
-}
-
-#[test]
 fn a_broker_halts_with_its_metadata_directory_only() {
     let run = self::run("kraft-failed-metadata-directory.yaml");
     assert!(run.time_of(&["broker1 exits: the metadata log directory has failed"]) < 11.0, "{}", run.text);

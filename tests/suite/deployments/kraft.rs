@@ -9,7 +9,7 @@ use scenarios::import::{Answers, files};
 use scenarios::swarm::{Configuration, Profile, Swarm};
 use sim::run::Run;
 
-use crate::{failures, parse, scenario, watch};
+use crate::{failures, lightened, parse, scenario, watch};
 
 #[test]
 fn generated_configurations_violate_no_invariant() {
@@ -197,4 +197,32 @@ fn a_controlled_shutdown_waits_until_the_other_brokers_know_the_new_leaders() {
     });
     assert_eq!(failures(&finished), Vec::<String>::new());
     assert!(exits[0] > finished.start + Span::from_secs(6), "broker1 exited at {:?}", exits[0] - finished.start);
+}
+
+#[test]
+fn controllers_that_restart_on_full_or_failing_disks_discard_their_metadata_since_4_0() {
+    let cases = [
+        ("3.9.1", "errno: ENOSPC", false),
+        ("4.0.0", "errno: ENOSPC", true),
+        ("4.4.0", "ops: [sync]", true),
+        ("4.4.0", "errno: EROFS", false),
+        ("fixed", "errno: ENOSPC", false),
+    ];
+    for (version, failure, is_affected) in cases {
+        let hosts = "[controller1.a, controller2.b, controller3.c]";
+        let fault = format!("{{at: 5s, for: 30s, fault: fail-disk, host: {hosts}, {failure}}}");
+        let scenario = lightened(parse(&format!(
+            "base: three-zones\ncluster: {{kafka: {{version: {version}}}}}\nsupervisor: {{restart: 2s}}\n\
+             schedule: {{faults: [{fault}]}}\n"
+        )));
+
+        let (mut has_exited, mut has_discarded) = (false, false);
+        let finished = watch(&scenario, 0, |observed| {
+            has_exited |= matches!(observed.what, Observation::Down { .. });
+            has_discarded |= matches!(observed.what, Observation::QuorumLogDiscarded { .. });
+        });
+        assert!(has_exited, "{version}, {failure}");
+        assert_eq!(has_discarded, is_affected, "{version}, {failure}");
+        assert_eq!(failures(&finished).is_empty(), !is_affected, "{version}, {failure}: {:?}", failures(&finished));
+    }
 }
