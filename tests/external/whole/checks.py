@@ -165,7 +165,7 @@ def audit(work: Path) -> None:
     """An audit confirms a missed goal and its fix, and misses a goal that only Kafka's own code misses."""
     words = ("audit", "three-zones", "--goal-only", "--survive=broker-killed", "--seeds=1", "--check")
     output = expect(work, 1, "Kafka 3.9.1 confirms the result", *words, "--set=min.insync.replicas=3", JARS)
-    assert "With the fix, Kafka 3.9.1 meets the goal" in output, output
+    assert "The fix is confirmed on Kafka 3.9.1" in output, output
 
     patch(work, "3.9.1", "kafka.cluster.Partition", "effectiveMinIsr", "if ($1 != null) return 3;")
     expect(work, 1, "Worse than on the models", *words, "--kafka-jars=patched", JARS)

@@ -138,7 +138,10 @@ impl Confirmation {
         let (release, outcomes) = (&self.release, &self.fixed.as_ref()?.outcomes);
         Some(match outcomes.iter().find(|outcome| !is_met(outcome)) {
             Some(miss) => format!("The fix is NOT confirmed on {release}: {}.", describe(miss)),
-            None => format!("With the fix, {release} meets the goal in {}.", many(outcomes.len() as u64, "failure")),
+            None => {
+                let failures = many(outcomes.len() as u64, "failure");
+                format!("The fix is confirmed on {release}, which then meets the goal ({failures} tested).")
+            }
         })
     }
 
