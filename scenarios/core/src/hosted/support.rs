@@ -125,8 +125,8 @@ fn of_logs(config: &BrokerConfig) -> Vec<&'static str> {
     if config.log_flush_interval_messages < NEVER_FLUSHED {
         found.push("`flush.messages` (`log.flush.interval.messages`): hosted logs cannot wait for an fsync; unset it");
     }
-    if config.log_flush_interval_ms.is_some_and(|interval| interval < i64::MAX as u64) {
-        found.push("`log.flush.interval.ms`: hosted logs cannot wait for an fsync; unset it");
+    if config.log_flush_interval_ms.unwrap_or(config.log_flush_scheduler_interval_ms) < i64::MAX as u64 {
+        found.push("`log.flush.interval.ms` and its scheduler: hosted logs cannot wait for an fsync; unset both");
     }
     if config.log_dirs.paths().len() > 1 {
         found.push("several `log.dirs`: hosted replicas share one directory; list only one");

@@ -88,8 +88,7 @@ pub(super) const OTHERS: &[Row] = &[
     ("readonlymode.enabled", TRUE, "ZooKeeper read-only mode"),
     ("localSessionsEnabled", TRUE, "ZooKeeper local sessions"),
     ("fetch.max.bytes", Below(10 << 20), "the broker's limit on fetch responses"),
-    // The model does not flush by these, so it can only lose more than Kafka.
-    ("log.flush.scheduler.interval.ms", LIMITED, "the flusher's period"),
+    // The model does not flush by a topic's own interval.
     ("flush.ms", LIMITED, "flushing by time"),
     ("replication.quota.window.num", IsNot("11"), "window of replication throttles"),
     ("replication.quota.window.size.seconds", IsNot("1"), "window of replication throttles"),

@@ -116,6 +116,7 @@ fn fit_replication(scenario: &mut Scenario) {
     for config in scenario.cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
         config.log_flush_interval_messages = BrokerConfig::default().log_flush_interval_messages;
         config.log_flush_interval_ms = None;
+        config.log_flush_scheduler_interval_ms = BrokerConfig::default().log_flush_scheduler_interval_ms;
         // The lag time is generated and the wait is inherited, and `KafkaConfig` compares them.
         config.replica_fetch_wait_max_ms = config.replica_fetch_wait_max_ms.min(config.replica_lag_time_max_ms);
     }

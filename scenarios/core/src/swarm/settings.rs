@@ -82,9 +82,16 @@ struct Changes<T> {
 
 impl<T: Table> Changes<T> {
     fn generate(defaults: T, random: &mut Random) -> Self {
-        let mut values = Vec::new();
+        let mut values: Vec<(usize, String)> = Vec::new();
         for (row, (_, draw)) in T::DRAWS.iter().enumerate() {
-            // Each row takes one word, so that a new range leaves the other rows' values as they are.
+            if let Draw::Like(other) = *draw {
+                if let Some((_, value)) = values.iter().find(|(earlier, _)| T::DRAWS[*earlier].0 == other) {
+                    values.push((row, value.clone()));
+                }
+                continue;
+            }
+
+            // Each other row takes one word, so that a new range leaves the other rows' values as they are.
             let word = random.word();
             if !word.is_multiple_of(RARITY) {
                 continue;
@@ -93,7 +100,7 @@ impl<T: Table> Changes<T> {
             match *draw {
                 Draw::OneOf(all) => values.push((row, (*own.pick(all)).to_owned())),
                 Draw::Between(low, high) => values.push((row, rounded(own.log_uniform(low, high)).to_string())),
-                Draw::Always(_) | Draw::Coupled | Draw::Never(_) => {}
+                Draw::Always(_) | Draw::Coupled | Draw::Like(_) | Draw::Never(_) => {}
             }
         }
         Self { defaults, values }

@@ -293,6 +293,7 @@ impl ReplicaManager {
         }
         dirs.dirs[usize::from(dir)].logs += 1;
         let mut partition = Partition::new(id, topic_id, dir, Log::new());
+        partition.flushed_at = ctx.now;
         self.shared.log_configs.configure(&mut partition, self.shared.broker);
         self.partitions.insert(id, Box::new(partition));
         ctx.observe(Observation::LogCreated { partition: id, topic_id });

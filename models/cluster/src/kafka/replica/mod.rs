@@ -124,7 +124,7 @@ faultline_types::numbered! {
         LogRetention = 3,
         /// The recovery threads of a directory have finished.
         RecoveryThreads(u8) = 4,
-        /// `kafka-log-flusher`, if `log.flush.interval.ms` is set.
+        /// `kafka-log-flusher`, if logs are flushed by time.
         LogFlush = 5,
         /// A delayed produce may have timed out.
         ProduceExpiry = 6,

@@ -9,7 +9,7 @@ use faultline_types::kafka::cleanup::messages::FetchDetail;
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::kafka::transaction::messages::StableRead;
 use faultline_types::observation::{Observation, ReplicaRole};
-use faultline_types::time::Span;
+use faultline_types::time::{Instant, Span};
 use smallvec::SmallVec;
 
 use super::isr::{IsrChanges, IsrState};
@@ -172,6 +172,8 @@ pub(super) struct Partition {
     pub(super) is_observer: bool,
     pub(super) remotes: SmallVec<[RemoteReplica; 2]>,
     pub(super) log: Log,
+    /// The time at which its log was last flushed, or else loaded or created (`LocalLog.lastFlushTime`).
+    pub(super) flushed_at: Instant,
     /// The fetch sessions that have this partition.
     pub(super) watchers: SmallVec<[u32; 6]>,
     pub(super) waiters: VecDeque<ProduceWaiter>,
@@ -197,6 +199,7 @@ impl Partition {
             is_observer: false,
             remotes: SmallVec::new(),
             log,
+            flushed_at: Instant::ZERO,
             watchers: SmallVec::new(),
             waiters: VecDeque::new(),
             txn: TxnMemory::default(),

@@ -23,6 +23,9 @@ const CHECKPOINT_ENTRY_BYTES: u64 = 20;
 /// `LogManager.InitialTaskDelayMs`: background tasks begin this long after the start.
 const INITIAL_TASK_DELAY: Span = Span::from_secs(30);
 
+/// An interval that no run outlasts, and that a timer can still hold: about 50 days.
+const NEVER_MS: u64 = u32::MAX as u64;
+
 /// A checkpoint file: one offset per partition, sorted by partition. It is written to a temporary file, fsynced and
 /// renamed.
 pub(super) type Checkpoint = Arc<[(TopicPartition, u64)]>;
@@ -206,6 +209,7 @@ impl ReplicaManager {
             Flush::Log { partition, offset, generation, waiter } => {
                 if let Some(partition) = self.partitions.get_mut(partition) {
                     partition.log.mark_synced(offset, generation);
+                    partition.flushed_at = ctx.now;
                 }
                 match waiter {
                     FlushWaiter::None => {}
@@ -260,15 +264,24 @@ impl ReplicaManager {
     }
 
     /// Starts the scheduler's periodic tasks, once the logs are loaded.
-    pub(super) fn start_background_tasks(&self, ctx: &mut Ctx<'_>) {
+    pub(super) fn start_background_tasks(&mut self, ctx: &mut Ctx<'_>) {
         let first_check = self.shared.timer_phase.offset(ctx, self.shared.lag_max() / 2);
         self.schedule(ctx, first_check.unwrap_or(Span::ZERO), ReplicaTimer::IsrExpiration);
         self.schedule_copies(ctx);
         self.schedule(ctx, INITIAL_TASK_DELAY, ReplicaTimer::RecoveryPointCheckpoint);
         self.schedule(ctx, INITIAL_TASK_DELAY, ReplicaTimer::LogRetention);
-        if let Some(interval) = self.shared.config.log_flush_interval_ms {
-            self.schedule(ctx, Span::from_ms(interval.max(1)), ReplicaTimer::LogFlush);
+        if self.flush_interval_ms() < NEVER_MS {
+            for partition in self.partitions.values_mut() {
+                partition.flushed_at = ctx.now;
+            }
+            self.schedule(ctx, INITIAL_TASK_DELAY, ReplicaTimer::LogFlush);
         }
+    }
+
+    /// `KafkaConfig.logFlushIntervalMs`.
+    fn flush_interval_ms(&self) -> u64 {
+        let config = &self.shared.config;
+        config.log_flush_interval_ms.unwrap_or(config.log_flush_scheduler_interval_ms)
     }
 
     /// Builds a checkpoint from the `offset` of every online log. Entries for logs in failed directories are kept
@@ -310,11 +323,17 @@ impl ReplicaManager {
 
     /// `LogManager.flushDirtyLogs`.
     pub(super) fn flush_dirty_logs(&mut self, ctx: &mut Ctx<'_>) {
-        for partition in self.partitions.values().filter(|p| p.log.synced() < p.log.log_end()) {
-            self.shared.storage.flush_log(ctx, partition, partition.log.log_end(), FlushWaiter::None);
+        let interval_ms = self.flush_interval_ms();
+        for partition in self.partitions.values() {
+            let is_due = ctx.now.since(partition.flushed_at).as_ms() >= interval_ms;
+            if is_due && partition.log.synced() < partition.log.log_end() {
+                self.shared.storage.flush_log(ctx, partition, partition.log.log_end(), FlushWaiter::None);
+            }
         }
-        if let Some(interval) = self.shared.config.log_flush_interval_ms {
-            self.schedule(ctx, Span::from_ms(interval.max(1)), ReplicaTimer::LogFlush);
+
+        let period_ms = self.shared.config.log_flush_scheduler_interval_ms;
+        if period_ms < NEVER_MS {
+            self.schedule(ctx, Span::from_ms(period_ms), ReplicaTimer::LogFlush);
         }
     }
 
