@@ -137,7 +137,7 @@ pub struct Incident {
     pub is_shutting_down: bool,
     /// The name of the thread.
     pub thread: String,
-    /// The logged message, the exit status, or the names of the deadlocked threads.
+    /// The logged message, the exit status, the names of the deadlocked threads, or the method of a stall.
     pub message: String,
     /// The stack trace of the exception, if there is one, or the stacks of the exiting or deadlocked threads.
     pub trace: String,
@@ -154,6 +154,8 @@ pub enum IncidentKind {
     Exit,
     /// The thread has closed a cycle of threads that wait for each other's locks.
     Deadlock,
+    /// A fault has stalled the thread at a new place. The run reports that, so no deployer gets it.
+    Stall,
 }
 
 /// A deployer's reaction to an event.

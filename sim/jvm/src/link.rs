@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, Result, bail};
-use faultline_run::whole::Surroundings;
+use faultline_run::whole::{Stalls, Surroundings};
 use faultline_types::id::Port;
 use faultline_types::process::{CloseReason, DiskError, Loss};
 use faultline_types::time::Instant;
@@ -32,6 +32,7 @@ pub(crate) enum Command<'a> {
     Closed(SocketId, CloseReason),
     Synced { token: u32, error: Option<DiskError> },
     Line(&'a str),
+    Stalls(&'a Stalls),
 }
 
 /// An effect of one unit.
@@ -122,6 +123,12 @@ impl Commands {
             Command::Line(line) => {
                 self.head(11, unit);
                 self.text(line);
+            }
+            Command::Stalls(Stalls { id, longest, methods }) => {
+                self.head(13, unit);
+                self.int(*id);
+                self.long(longest.as_ns());
+                self.texts(methods);
             }
         }
     }
@@ -307,6 +314,7 @@ impl<'a> Reader<'a> {
             1 => IncidentKind::DeadThread,
             2 => IncidentKind::Exit,
             3 => IncidentKind::Deadlock,
+            4 => IncidentKind::Stall,
             _ => bail!("the JVM's reply has the unknown incident {kind}"),
         };
         Ok(Incident {

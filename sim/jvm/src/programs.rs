@@ -6,14 +6,15 @@ use std::sync::{Arc, Mutex};
 use anyhow::Result;
 use faultline_cluster::guest::GuestTimer;
 use faultline_cluster::messages::{Ctx, In, Message, Timer};
-use faultline_run::whole::{Order, Programs, Sighting, Status, Surroundings, Turn};
+use faultline_run::whole::{Order, Programs, Sighting, Stalls, Status, Surroundings, Turn};
 use faultline_types::guest::{Packet, Phase};
 use faultline_types::id::{Address, ConnId, DiskToken, Port, ProcessId};
+use faultline_types::observation::Observation;
 use faultline_types::process::{CloseReason, Loss, TERMINATED};
 use faultline_types::random::Random;
 use faultline_types::time::Instant;
 
-use crate::deployer::{Deployer, Event, Io, Output, Traffic, Unit, UnitId};
+use crate::deployer::{Deployer, Event, IncidentKind, Io, Output, Traffic, Unit, UnitId};
 use crate::link::{Command, Commands, Effect, Reply, SocketId};
 use crate::lock;
 use crate::pool::Pool;
@@ -145,6 +146,13 @@ impl State {
     fn sort_out(&mut self, unit: UnitId, effect: Effect) -> Option<Effect> {
         let event = match effect {
             Effect::Line(line) => Event::Line(line),
+            Effect::Incident(incident) if incident.kind == IncidentKind::Stall => {
+                let [thread, method, stack] = [incident.thread, incident.message, incident.trace].map(Arc::from);
+                let what = Observation::ThreadStalled { thread, method, stack };
+                let process = self.place(unit).unit.process;
+                self.sightings.push(Sighting { process, what, is_checked: false });
+                return None;
+            }
             Effect::Incident(incident) => {
                 self.place(unit).had_disk_error |= incident.had_disk_error;
                 Event::Incident(*incident)
@@ -379,6 +387,11 @@ impl Programs for InJvm {
         if std::mem::replace(&mut place.is_paused, all.is_paused) != all.is_paused && place.is_running {
             state.events.push_back((unit, if all.is_paused { Event::Paused } else { Event::Resumed }));
         }
+    }
+
+    fn set_stalls(&self, process: ProcessId, stalls: &Stalls) {
+        let state = &mut lock(&self.0).state;
+        state.commands.push(state.unit_of[&process], &Command::Stalls(stalls));
     }
 
     fn enter_phase(&self, phase: Phase) {

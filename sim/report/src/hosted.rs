@@ -13,6 +13,7 @@ use faultline_scenario::extras::kafka_code;
 use faultline_scenario::hosted::whole;
 pub use faultline_scenario::hosted::whole::is_whole;
 use faultline_scenario::not_simulated::first_few;
+use faultline_scenario::swarm::stalls;
 use faultline_types::guest::Report;
 use faultline_types::observation::Observation;
 use serde::Serialize;
@@ -98,11 +99,13 @@ pub fn is_hosted(scenario: &Scenario) -> bool {
 /// # Errors
 /// It has none.
 pub fn require_jars(scenario: &Scenario) -> Result<(), String> {
-    if !is_hosted(scenario) || GIVEN.get().is_some() {
-        return Ok(());
-    }
+    let reason = match GIVEN.get() {
+        None if is_hosted(scenario) => "runs Kafka's own code (`kafka_code`)",
+        None if stalls::is_enabled(scenario) => "stalls threads, which the models do not have",
+        _ => return Ok(()),
+    };
     Err(format!(
-        "{} runs Kafka's own code (`kafka_code`), so it needs {FLAG} JARS, which these commands of `sim` take: {}",
+        "{} {reason}, so it needs {FLAG} JARS, which these commands of `sim` take: {}",
         scenario.name,
         COMMANDS.join(", ")
     ))
@@ -221,7 +224,8 @@ fn programs(scenario: &Scenario) -> Vec<&'static str> {
 
 /// Lists how whole Kafka of `release` differs from the real thing in a scenario.
 fn changes(scenario: &Scenario, release: &str) -> Vec<String> {
-    let mut changes = vec!["threads switch only when they block, and computation takes no time".to_owned()];
+    let or_stall = if stalls::is_enabled(scenario) { " or are stalled" } else { "" };
+    let mut changes = vec![format!("threads switch only when they block{or_stall}, and computation takes no time")];
     changes.extend(whole::substitutes(scenario, release));
     let rules = &scenario.cluster.kafka.version;
     if rules != release {

@@ -11,6 +11,7 @@ pub mod recording;
 pub mod released;
 pub mod rerun;
 pub mod result;
+pub mod stalls;
 pub mod steady;
 pub mod story;
 pub mod text;

@@ -68,8 +68,14 @@ impl Facts for RunFacts<'_> {
     }
 
     fn cpu(&self, process: ProcessId) -> Option<Delay> {
-        let fault = self.injector.fault_of_cpu(process)?;
-        Some(Delay { length: engine::cpu(self.sim, process), by: Some(fault) })
+        // A request passes dozens of places, and most stalls are far shorter than the longest.
+        const LONGEST_STALLS_PER_REQUEST: u64 = 4;
+
+        if let Some(fault) = self.injector.fault_of_cpu(process) {
+            return Some(Delay { length: engine::cpu(self.sim, process), by: Some(fault) });
+        }
+        let (fault, longest) = self.injector.fault_of_stalls(process)?;
+        Some(Delay { length: longest * LONGEST_STALLS_PER_REQUEST, by: Some(fault) })
     }
 
     fn copies(&self) -> &dyn std::any::Any {

@@ -8,7 +8,7 @@ use replay::record::Record;
 use scenarios::schedule::Schedule;
 use sim::run::{Run, Simulator};
 
-use crate::light;
+use crate::{light, lightened, parse, run};
 
 /// Asserts that some seed of `name` exceeds its limit on losses without violating an invariant, and replays exactly.
 fn check(name: &str) {
@@ -51,4 +51,26 @@ fn acks_1_loses_unreplicated_records() {
 #[test]
 fn an_unclean_election_loses_what_the_old_leader_had() {
     check("unclean-election-loss");
+}
+
+#[test]
+fn a_flush_interval_protects_records_only_if_the_flusher_runs() {
+    let loses_records = |options: &str| {
+        // The producers stop early enough for the flusher, and too late for the kernel's writeback.
+        let scenario = lightened(parse(&format!(
+            "base: three-zones
+cluster: {{kafka: {{options: {{{options}}}}}}}
+schedule:
+  faults:
+    - {{at: 15s, for: 15s, fault: cut, from: [app.a, app.b, app.c]}}
+    - {{at: 20s, for: 5s, fault: host-crash, host: [kafka1.a, kafka2.b, kafka3.c], unsynced: lose}}
+"
+        )));
+        let expectations = run(&scenario, 0).judgement.expectations;
+        expectations.iter().any(|it| it.name == "expect.permitted_losses" && !it.met)
+    };
+    assert!(loses_records("log.flush.interval.ms: 1000"));
+    assert!(loses_records("log.flush.interval.ms: 600000, log.flush.scheduler.interval.ms: 1000"));
+    assert!(!loses_records("log.flush.interval.ms: 1000, log.flush.scheduler.interval.ms: 1000"));
+    assert!(!loses_records("log.flush.scheduler.interval.ms: 1000"));
 }

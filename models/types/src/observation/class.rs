@@ -34,7 +34,7 @@ pub enum FaultClass {
     Start,
     /// Pauses a process, once or periodically.
     Pause,
-    /// Starves a process of CPU.
+    /// Starves a process, or some of its threads, of CPU.
     SlowCpu,
     /// Cuts a host's power.
     HostCrash,
@@ -116,7 +116,7 @@ impl FaultClass {
             "restart" => Self::Restart,
             "start" => Self::Start,
             "pause" | "gc" => Self::Pause,
-            "cpu" => Self::SlowCpu,
+            "cpu" | "stall-threads" => Self::SlowCpu,
             "host-crash" => Self::HostCrash,
             "slow-disk" | "limit-disk" | "disk-rate" => Self::SlowDisk,
             "stall-disk" => Self::StallDisk,

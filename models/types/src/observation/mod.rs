@@ -71,6 +71,15 @@ observations! {
         Pause = 2,
         /// The process resumed.
         Resume = 3,
+        /// The fault `stall-threads` held a thread of the process at a new place. Later stalls there are not reported.
+        ThreadStalled {
+            /// The name of the thread.
+            thread: Arc<str> as prose,
+            /// The class and the method, as that fault's `methods` takes them.
+            method: Arc<str> as prose,
+            /// The frames of the thread, one on each line.
+            stack: Arc<str> as prose,
+        } = 252,
         /// A fault began.
         FaultBegin {
             /// The fault.

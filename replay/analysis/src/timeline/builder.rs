@@ -207,6 +207,8 @@ impl Timeline {
                 self.show(seen);
             }
             Observation::Guest { report } if self.guests.shows(process, report) => self.show(seen),
+            // A fault that names many methods or none stalls threads at hundreds of places, and reports no stacks.
+            Observation::ThreadStalled { stack, .. } if !stack.is_empty() => self.show(seen),
             Observation::Migration { event } => {
                 if migration::is_rollback(seen) {
                     self.isr.values_mut().for_each(|(epoch, _)| *epoch = -1);

@@ -330,6 +330,9 @@ fn process(who: &str, what: &Observation) -> Option<(&'static str, String)> {
         Observation::FaultBegin { fault, text, .. } => ("fault", format!("{fault} begins: {text}")),
         Observation::Guest { report } => super::guests::line(who, report),
         Observation::Supervisor { event } => ("process", super::supervisor::line(who, opaque::event(event))),
+        Observation::ThreadStalled { thread, method, .. } => {
+            ("process", format!("the thread {thread} of {who} first stalls at a place in {method}"))
+        }
         Observation::Pause => ("process", format!("{who} is paused")),
         Observation::Resume => ("process", format!("{who} resumes")),
         Observation::Down { lossy, cause: DownCause::Exited(reason) } => {

@@ -1,5 +1,7 @@
 //! The shrinking passes. Those that make all later runs cheaper come first.
 
+use std::collections::BTreeSet;
+
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_scenario::fault::{Fault, ProcessSelector};
 use faultline_scenario::reduce::{Removal, Setting, round_values};
@@ -22,6 +24,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         self.pass("clusters", |scenario, _| clusters(scenario))?;
         self.pass("traffic", |scenario, _| in_clusters(scenario, traffic))?;
         self.faults()?;
+        self.stalled_methods()?;
         if self.scope == Scope::Everything {
             self.pass("starting state", |scenario, _| in_clusters(scenario, start::simpler))?;
         }
@@ -43,6 +46,32 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     pub(super) fn faults(&mut self) -> Result<(), BudgetExhausted> {
         let base = self.current().clone();
         self.minimize("faults", base.faults.clone(), |faults| Scenario { faults: faults.to_vec(), ..base.clone() })
+    }
+
+    /// Delta debugging over the methods in which threads stall. A fault goes with its last method.
+    fn stalled_methods(&mut self) -> Result<(), BudgetExhausted> {
+        let base = self.current().clone();
+        let mut all = BTreeSet::new();
+        for planned in &base.faults {
+            if let Fault::StallThreads { methods, .. } = &planned.fault {
+                all.extend(methods);
+            }
+        }
+        if all.len() < 2 {
+            return Ok(());
+        }
+
+        self.minimize("stalled methods", Vec::from_iter(all), |kept: &[&String]| {
+            let mut scenario = base.clone();
+            scenario.faults.retain_mut(|planned| match &mut planned.fault {
+                Fault::StallThreads { methods, .. } if !methods.is_empty() => {
+                    methods.retain(|method| kept.contains(&method));
+                    !methods.is_empty()
+                }
+                _ => true,
+            });
+            scenario
+        })
     }
 
     /// Delta debugging over the settings that are not the default.

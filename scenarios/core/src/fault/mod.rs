@@ -23,6 +23,9 @@ pub use parameters::{DiskOps, DnsAnswer, Errno, LostRoute, Mode, Unsynced};
 pub use table::Fault;
 pub(crate) use text::Names;
 
+/// Most methods of a [`Fault::StallThreads`] that reports list. `Stalls.java` reports stacks up to the same number.
+pub const FEW_METHODS: usize = 8;
+
 /// The packets from one set of hosts to another.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Route {

@@ -764,4 +764,28 @@ faults! {
                 Fault::FlowDelay { flows: flows?, delay, route: given.route() }
             };
     }
+
+    /// Stalls single threads of one of Kafka's own programs, so that others overtake them. The models have no threads,
+    /// and a [`Scenario`] that runs on them goes without this fault.
+    StallThreads {
+        /// Target process.
+        process: ProcessSelector,
+        /// Longest stall. Most are much shorter.
+        longest: Span,
+        /// The packages, classes and methods in which threads stall. Without any, the seed picks a quarter of the methods.
+        methods: Vec<String>,
+    } hits Process(process) {
+        says: text::stall_threads(&names.process(*process), *longest, methods),
+        writes: [vec![span("longest", *longest)], written::methods(methods)].concat(),
+        simpler: vec![],
+        rounds: [longest],
+        drawn: [],
+        "stall-threads" ("longest": Value::Span, "methods": Value::List(&Value::Text)) Given
+            "Stalls single threads for up to `longest`, before locks, volatile fields and blocking calls in `methods`, or \
+             else in methods that the seed picks. It needs [`--kafka-jars`](../guides/kafka-code.md#find-thread-races)"
+            => {
+                let (longest, methods) = (given.stall("longest"), given.methods("methods"));
+                Fault::StallThreads { process: given.process, longest: longest?, methods: methods? }
+            };
+    }
 }

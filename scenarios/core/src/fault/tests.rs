@@ -97,7 +97,7 @@ fn faults_are_generated_by_the_kinds_that_their_rows_name() {
     }
     let written: BTreeSet<&str> = Kind::ALL.iter().map(|kind| kind.word).collect();
     let never: Vec<&str> = written.into_iter().filter(|word| !by_word.contains_key(word)).collect();
-    // These are shorthands for a cut or an impairment, or one-off operator actions.
+    // These are shorthands for a cut or an impairment, one-off operator actions, or added by a campaign.
     let others = [
         "corrupt",
         "delay",
@@ -111,6 +111,7 @@ fn faults_are_generated_by_the_kinds_that_their_rows_name() {
         "refuse",
         "reorder",
         "slot",
+        "stall-threads",
         "start",
     ];
     assert_eq!(never, others, "seeds never draw these");

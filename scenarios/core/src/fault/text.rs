@@ -208,3 +208,13 @@ impl Names<'_> {
         places.iter().map(text).collect::<Vec<_>>().join("+")
     }
 }
+
+/// Describes the stalls of a process's threads. A long list of methods is only counted.
+pub(super) fn stall_threads(process: &str, longest: Span, methods: &[String]) -> String {
+    let places = match methods.len() {
+        0 => String::new(),
+        1..=super::FEW_METHODS => format!(" in {}", methods.join(", ")),
+        count => format!(" in {count} methods"),
+    };
+    format!("threads of {process} stall for up to {}{places}", say_span(longest))
+}

@@ -187,6 +187,7 @@ fn of_fault(fault: &Fault, code: &KafkaCode) -> Option<&'static str> {
         Fault::DamageIndexes { .. } if code.replication => {
             Some("the indexes of hosted logs cannot be damaged; use `host-crash`, after which logs are recovered too")
         }
+        Fault::StallThreads { .. } => Some("the adapters do not run Kafka's threads; use whole Kafka"),
         Fault::AuthFailed { .. } | Fault::DeleteController | Fault::Reconfigure { .. } => Some(NO_ZOOKEEPER),
         Fault::FailOver { .. } | Fault::FailBack { .. } | Fault::Redirect { .. } => Some(ONE_CLUSTER),
         Fault::UpgradeKraftVersion => {

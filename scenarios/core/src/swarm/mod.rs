@@ -23,6 +23,7 @@ pub mod mutate;
 mod operations;
 mod quorum;
 mod settings;
+pub mod stalls;
 mod start;
 mod style;
 
@@ -93,7 +94,7 @@ impl Profile {
     /// Fails if the name is unknown. The message suggests the closest match.
     pub fn parse(word: &str) -> Result<Self, String> {
         Self::ALL.into_iter().find(|profile| profile.word() == word).ok_or_else(|| {
-            let words = [&Self::ALL.map(Self::word)[..], &[MIGRATION_PROFILE]].concat();
+            let words = [&Self::ALL.map(Self::word)[..], &[MIGRATION_PROFILE, RACES_PROFILE]].concat();
             format!(
                 "there is no profile `{word}`{} {}",
                 after_hint(&hint(word, words.iter().copied()), "valid:"),
@@ -173,14 +174,27 @@ pub const fn seeds_of(seed: u64) -> Seeds {
 /// The name of [`Profile::Operations`] in a cluster that migrates, where the operations are the migration's.
 pub const MIGRATION_PROFILE: &str = "migration";
 
+/// The name of [`Profile::Applications`] for a base scenario that has [`stalls`] of threads.
+pub const RACES_PROFILE: &str = "races";
+
 /// Returns the name of a profile for a base scenario.
 pub fn profile_word(profile: Profile, base: &Scenario) -> &'static str {
-    if profile == Profile::Operations && base.cluster.kafka.migrates() { MIGRATION_PROFILE } else { profile.word() }
+    match profile {
+        Profile::Operations if base.cluster.kafka.migrates() => MIGRATION_PROFILE,
+        Profile::Applications if stalls::is_enabled(base) => RACES_PROFILE,
+        _ => profile.word(),
+    }
 }
 
 impl Swarm {
     fn migrates(&self) -> bool {
         profile_word(self.profile, &self.base) == MIGRATION_PROFILE
+    }
+
+    /// Returns whether the seeds get generated stalls. A kept schedule has only its own.
+    fn stalls_threads(&self) -> bool {
+        profile_word(self.profile, &self.base) == RACES_PROFILE
+            && !matches!(self.configuration, Configuration::AsWritten | Configuration::KeptSchedule)
     }
 
     /// Returns whether configurations get `conditions` and seeds get a `style`. Mirrors and migrations take minutes,
@@ -305,6 +319,9 @@ impl Swarm {
                 style::add_permanent_loss(generated, self.profile, &configuration, seed);
             } else if self.configuration.is_generated() {
                 mirrors::add_failover(generated, &configuration, seed);
+            }
+            if self.stalls_threads() {
+                stalls::add(generated, &configuration, seed);
             }
         });
         if self.migrates() && schedule.end() > configuration.phases.faults {

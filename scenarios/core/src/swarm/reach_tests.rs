@@ -34,6 +34,7 @@ const NOT_GENERATED: &[(&str, &str)] = &[
     ),
     ("generated steps change properties through `set-config`", "rolling-restart.options rolling-upgrade.options"),
     ("it needs a standby process or a reverse flow, which no generated cluster has", "start fail-back"),
+    ("only campaigns on whole Kafka generate it, which `stalls` tests", "stall-threads"),
     ("it replaces a lost ZooKeeper quorum, and loses metadata by design", "reconfigure"),
 ];
 

@@ -116,6 +116,11 @@ const FAULTS: &[(&str, &str)] = &[
     ("fault: disk-error, host: k1, errno: EROFS", "failing disk of k1: EROFS on write+sync"),
     ("fault: disk-error, host: k1, ops: [sync], percent: 10%", "failing disk of k1: EIO on 10% of sync"),
     ("fault: damage-indexes, process: broker1", "damaged index files of broker1"),
+    ("fault: stall-threads, process: broker1", "threads of broker1 stall for up to 100ms"),
+    (
+        "fault: stall-threads, process: broker1, longest: 2s, methods: [kafka.log, a.B$C.<init>]",
+        "threads of broker1 stall for up to 2s in kafka.log, a.B$C.<init>",
+    ),
     ("fault: lose-disk, process: broker1", "lost disk of broker1"),
     ("fault: lose-disk, process: zk-leader", "lost disk of zk-leader"),
     ("fault: damage-file, process: broker1, file: indexes", "damaged index files of broker1"),

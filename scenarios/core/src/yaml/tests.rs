@@ -240,7 +240,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "fault: cut",
         "fault: cutt",
-        "38:34: schedule.faults[0].fault: unknown fault `cutt`; did you mean `cut`? Valid: cut, refuse, partition, impair, delay, loss, duplicate, corrupt, reorder, rate, slot, mtu-hole, flow-loss, flap, route-lost, link-down, dns, kill, stop, restart, pause, gc, cpu, auth-failed, delete-controller, fail-over, host-crash, slow-disk, limit-disk, stall-disk, fail-disk, fill-disk, damage-indexes, lose-disk, clock-jump, clock-drift, clock-strobe, reset-connections, reconfigure, redirect, fail-back, start, add-controller, remove-controller, upgrade-kraft-version, flow-delay",
+        "38:34: schedule.faults[0].fault: unknown fault `cutt`; did you mean `cut`? Valid: cut, refuse, partition, impair, delay, loss, duplicate, corrupt, reorder, rate, slot, mtu-hole, flow-loss, flap, route-lost, link-down, dns, kill, stop, restart, pause, gc, cpu, auth-failed, delete-controller, fail-over, host-crash, slow-disk, limit-disk, stall-disk, fail-disk, fill-disk, damage-indexes, lose-disk, clock-jump, clock-drift, clock-strobe, reset-connections, reconfigure, redirect, fail-back, start, add-controller, remove-controller, upgrade-kraft-version, flow-delay, stall-threads",
     ),
     (
         "process: broker1}",

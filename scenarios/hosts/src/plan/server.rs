@@ -106,6 +106,7 @@ fn unsupported_reason(fault: &Fault) -> &'static str {
         Fault::FailDisk { .. } => "it needs a volume on dm-flakey; `fill-disk` and `limit-disk` are available",
         Fault::Dns { .. } => "Faultline does not change DNS resolvers; the closest is a `cut` between the two hosts",
         Fault::Cpu { .. } => "simulated processing time has no equivalent on real hosts; the closest is `gc`",
+        Fault::StallThreads { .. } => "a real JVM's threads cannot be stalled one by one; the closest is `gc`",
         Fault::ClockDrift { .. } => "a real clock cannot be made to drift at a chosen rate; use `clock-jump` instead",
         Fault::AuthFailed { .. } => "it happens inside the ZooKeeper client",
         Fault::DeleteController => {

@@ -45,7 +45,9 @@ impl Spec {
     /// Returns the name of the profile on the command line.
     pub fn profile_word(&self) -> &'static str {
         match self.profile {
-            Profile::Operations => self.base().map_or(self.profile.word(), |base| profile_word(self.profile, &base)),
+            Profile::Operations | Profile::Applications => {
+                self.base().map_or(self.profile.word(), |base| profile_word(self.profile, &base))
+            }
             profile => profile.word(),
         }
     }

@@ -5,5 +5,6 @@ mod files;
 mod incidents;
 mod processes;
 mod sockets;
+mod stalls;
 mod threads;
 mod world;

@@ -17,13 +17,14 @@ use faultline_types::time::{Instant, Span};
 use crate::jdk::Jdk;
 use crate::{Application, Deployer, Event, Io, Output, Pool, Program, Tuning, Unit, UnitId, data_path, launch};
 
-const SOURCES: [(&str, &str); 7] = [
+const SOURCES: [(&str, &str); 8] = [
     ("Case.java", include_str!("programs/Case.java")),
     ("ClockCases.java", include_str!("programs/ClockCases.java")),
     ("FileCases.java", include_str!("programs/FileCases.java")),
     ("IncidentCases.java", include_str!("programs/IncidentCases.java")),
     ("ProcessCases.java", include_str!("programs/ProcessCases.java")),
     ("SocketCases.java", include_str!("programs/SocketCases.java")),
+    ("StallCases.java", include_str!("programs/StallCases.java")),
     ("ThreadCases.java", include_str!("programs/ThreadCases.java")),
 ];
 
@@ -91,11 +92,13 @@ impl Deployer for Cases {
     }
 }
 
-/// The lines that the programs have reported, and whether a crash has lost data.
+/// The lines and stalls that the programs have reported, and whether a crash has lost data.
 #[derive(Clone, Debug, Default)]
 struct Transcript {
     lines: Vec<(ProcessId, Instant, String)>,
     has_lost_data: bool,
+    /// The method and the stack of each reported stall.
+    stalls: Vec<(String, String)>,
 }
 
 impl Observer for Transcript {
@@ -112,7 +115,11 @@ impl Observer for Transcript {
 }
 
 impl Observers for Transcript {
-    fn observe_for_reports(&mut self, _: &Observed) {}
+    fn observe_for_reports(&mut self, seen: &Observed) {
+        if let Observation::ThreadStalled { method, stack, .. } = &seen.what {
+            self.stalls.push((method.to_string(), stack.to_string()));
+        }
+    }
 }
 
 pub(super) struct World {
@@ -182,6 +189,10 @@ impl World {
 
     pub(super) fn has_lost_data(&self) -> bool {
         self.transcript.has_lost_data
+    }
+
+    pub(super) fn stalls(&self) -> &[(String, String)] {
+        &self.transcript.stalls
     }
 
     pub(super) fn fingerprint(&self) -> u64 {

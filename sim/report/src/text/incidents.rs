@@ -81,6 +81,7 @@ fn verb(fault: &Fault) -> Option<[&'static str; 2]> {
         Fault::Pause { .. } => ["was paused", "were paused"],
         Fault::Gc { .. } => ["had GC pauses"; 2],
         Fault::Cpu { .. } => ["was starved of CPU", "were starved of CPU"],
+        Fault::StallThreads { .. } => ["had stalled threads"; 2],
         Fault::HostCrash { .. } => ["lost power"; 2],
         Fault::LoseDisk { .. } => ["lost its disk", "lost their disks"],
         Fault::SlowDisk { .. } | Fault::DiskRate { .. } => ["had a slow disk", "had slow disks"],

@@ -22,6 +22,7 @@ use faultline_types::time::Span;
 
 use super::{Cycle, Hold, Injector, IntermittentFault, Stacked, Step, Undo, convert, names};
 use crate::member::Member;
+use crate::whole::{self, Stalls};
 
 impl Injector {
     /// Applies the fault and returns the actions that undo it.
@@ -40,6 +41,7 @@ impl Injector {
             | Fault::Pause { .. }
             | Fault::Gc { .. }
             | Fault::Cpu { .. }
+            | Fault::StallThreads { .. }
             | Fault::AuthFailed { .. }
             | Fault::DeleteController
             | Fault::DamageIndexes { .. }
@@ -209,6 +211,13 @@ impl Injector {
                     sim.set_input_time(*process, *takes);
                 }
                 processes.iter().map(|process| Undo::Busy(*process, *delay)).collect()
+            }
+            Fault::StallThreads { longest, methods, .. } => {
+                let stalls = Stalls { id: index as u32, longest: *longest, methods: methods.clone() };
+                for process in processes {
+                    whole::set_stalls(sim, *process, &stalls);
+                }
+                processes.iter().map(|process| Undo::Stalls(*process, stalls.id, *longest)).collect()
             }
             Fault::AuthFailed { .. } => {
                 let timer = Timer::Kafka(kafka::Timer::Broker(BrokerTimer::ZkAuthFailed));

@@ -80,6 +80,8 @@ enum Undo {
     Start(ProcessId),
     Resume(ProcessId),
     Busy(ProcessId, Span),
+    /// Holds the id of the stalls, and their longest.
+    Stalls(ProcessId, u32, Span),
     Boot(HostId),
     Disk(HostId, DiskFault),
     Dir(ProcessId, u8),
@@ -354,6 +356,9 @@ impl Injector {
                 let left = self.busy.get(&process).map_or(Span::ZERO, |all| all.saturating_sub(takes));
                 self.busy.insert(process, left);
                 sim.set_input_time(process, left);
+            }
+            Undo::Stalls(process, id, _) => {
+                crate::whole::set_stalls(sim, process, &crate::whole::Stalls { id, ..Default::default() });
             }
             Undo::Boot(host) => {
                 if self.release(Hold::Dark(host)) {

@@ -2,6 +2,7 @@
 
 use faultline_engine::disk::DiskFault;
 use faultline_engine::net::rule::RuleId;
+use faultline_types::time::Span;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 
 use super::{Injector, Undo};
@@ -35,6 +36,16 @@ impl Injector {
             Undo::Busy(busy, takes) if *busy == process => Some(*takes),
             _ => None,
         })
+    }
+
+    /// Returns the active fault that stalls the threads of a process longest, and that time.
+    pub(crate) fn fault_of_stalls(&self, process: ProcessId) -> Option<(FaultId, Span)> {
+        let own = |undo: &Undo| match undo {
+            Undo::Stalls(stalled, _, longest) if *stalled == process => Some(*longest),
+            _ => None,
+        };
+        let longest = self.undo.iter().flat_map(|(_, undo)| undo).filter_map(own).max()?;
+        Some((self.active(own)?, longest))
     }
 
     /// Returns the active fault with the highest rank, among those that have one.

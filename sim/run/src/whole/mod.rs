@@ -27,7 +27,7 @@ use faultline_types::time::Instant;
 
 use self::driver::Attached;
 pub use self::driver::{Driver, Observers};
-pub use self::requests::{Order, QuorumChange, Status};
+pub use self::requests::{Order, QuorumChange, Stalls, Status};
 pub use crate::deploy::{origin_bits, until_traffic};
 
 /// The programs of one run, whose threads run outside the engine. All times are true times.
@@ -40,6 +40,9 @@ pub trait Programs: Debug + Send + Sync + RefUnwindSafe {
 
     /// Passes on a change of a process's host.
     fn set_surroundings(&self, process: ProcessId, surroundings: Surroundings);
+
+    /// Begins, replaces or ends one fault's stalls of the threads of a process. They outlast its restarts.
+    fn set_stalls(&self, process: ProcessId, stalls: &Stalls);
 
     /// Announces a phase of the run.
     fn enter_phase(&self, phase: Phase);
@@ -112,6 +115,13 @@ pub(crate) fn launch(scenario: &Arc<Scenario>, deployment: &Arc<Deployment>) -> 
 /// Returns the status of a process; `None` if it is a model.
 pub(crate) fn status(sim: &Simulation<Node>, process: ProcessId) -> Option<Status> {
     backend_of::<Attached>(sim.process(process)).map(|attached| attached.0.status(process))
+}
+
+/// Sets one fault's stalls of a process. A model has no threads, so a rerun on the models goes without them.
+pub fn set_stalls(sim: &Simulation<Node>, process: ProcessId, stalls: &Stalls) {
+    if let Some(attached) = backend_of::<Attached>(sim.process(process)) {
+        attached.0.set_stalls(process, stalls);
+    }
 }
 
 /// Passes an order to a process.

@@ -3,6 +3,7 @@
 use faultline_scenario::cluster::Kafka;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
+use faultline_types::time::Span;
 
 /// The state of a process as an operator or a script could find it out.
 #[derive(Clone, Debug, Default)]
@@ -19,6 +20,17 @@ pub struct Status {
     pub positions: Vec<(TopicPartition, u64)>,
     /// The response to the admin client's last request, once it has one.
     pub response: Option<AdminResponse>,
+}
+
+/// The stalls that one fault causes in the threads of a process.
+#[derive(Clone, Debug, Default)]
+pub struct Stalls {
+    /// A number that no other fault of the run has.
+    pub id: u32,
+    /// The longest stall. Zero ends the stalls.
+    pub longest: Span,
+    /// The packages, classes and methods in which threads stall. Without any, the seed picks methods.
+    pub methods: Vec<String>,
 }
 
 /// An operator's order to a process.

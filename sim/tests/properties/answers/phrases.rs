@@ -66,8 +66,8 @@ const QUORUM_EVENTS: &[&str] = &["remove-controller controller103", "add-control
 const MIGRATIONS: &[&str] = &["migrate timeout=90s", "migrate dual-write timeout=90s; roll-back-migration timeout=90s"];
 /// Needs a static quorum, and Kafka 4.1.
 const QUORUM_UPGRADE: &str = "upgrade-kraft-version";
-/// The kinds that need a second cluster.
-const NOT_GENERATED: [&str; 3] = ["fail-over", "fail-back", "redirect"];
+/// The kinds that need a second cluster, or Kafka's jars.
+const NOT_GENERATED: [&str; 4] = ["fail-over", "fail-back", "redirect", "stall-threads"];
 
 /// A fault, or steps that are valid only together, separated by semicolons.
 #[derive(Clone, PartialEq, Eq)]

@@ -36,6 +36,7 @@ pub(super) fn of_fault(fault: &Fault) -> Option<String> {
         | Fault::Pause { .. }
         | Fault::Gc { .. }
         | Fault::Cpu { .. }
+        | Fault::StallThreads { .. }
         | Fault::HostCrash { .. }
         | Fault::SlowDisk { .. }
         | Fault::DiskRate { .. }

@@ -150,6 +150,31 @@ impl<'t, 'f> Given<'t, 'f> {
         }
     }
 
+    /// Reads the longest stall of a thread, which has a default.
+    pub(crate) fn stall(&mut self, name: &'static str) -> Option<Span> {
+        const DEFAULT: Span = Span::from_ms(100);
+        const MAX: Span = Span::from_secs(60);
+
+        let Some(item) = self.fields.optional(name) else { return Some(DEFAULT) };
+        let longest = item.interval()?;
+        if longest > MAX {
+            item.error(format!("must be at most {}; `pause` stops a whole process for longer", show_span(MAX)));
+        }
+        Some(longest)
+    }
+
+    /// Reads an optional list of Java's packages, classes and methods.
+    pub(crate) fn methods(&mut self, name: &'static str) -> Option<Vec<String>> {
+        const EXPECTED: &str = "a Java package, class or method, such as `kafka.cluster.Partition.makeLeader`";
+
+        let is_part = |part: &str| {
+            part == "<init>" || !part.is_empty() && part.chars().all(|it| it.is_alphanumeric() || "$_".contains(it))
+        };
+        let parse = |text: &str| (text.split('.').all(is_part) && !text.starts_with('<')).then(|| text.to_owned());
+        let items = self.fields.optional(name).map(|item| item.list()).unwrap_or_default();
+        items.iter().map(|item| item.parsed(EXPECTED, parse)).collect()
+    }
+
     /// Reads an optional size, which defaults to 0.
     pub(crate) fn size(&mut self, name: &'static str) -> Option<u64> {
         self.fields.optional(name).map_or(Some(0), |item| item.parsed(units::SIZE, units::parse_size))

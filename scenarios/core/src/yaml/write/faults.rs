@@ -136,6 +136,11 @@ pub(crate) fn servers(servers: &[Sid]) -> String {
     format!("[{}]", servers.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "))
 }
 
+/// Returns the field `methods`, which is omitted if there are none. The reader admits no name that would need escapes.
+pub(crate) fn methods(names: &[String]) -> Written {
+    if names.is_empty() { vec![] } else { vec![("methods", format!("[{}]", names.join(", ")))] }
+}
+
 fn list(places: &[Place], names: &Names<'_>) -> String {
     let words: Vec<String> = places.iter().map(|place| scalar(&names.place(*place))).collect();
     format!("[{}]", words.join(", "))

@@ -36,7 +36,8 @@ pub struct FuzzArgs {
     /// steps to `everything`: reassignments, configuration changes, elections, rolling upgrades, and changes of brokers
     /// and topics. `applications` generates transactions, every group protocol and every client library, and faults of
     /// clients and coordinators. `migration` generates migrations from ZooKeeper to KRaft, rollbacks and operators'
-    /// mistakes, with faults in every phase.
+    /// mistakes, with faults in every phase. `races` adds stalls of single threads to `applications`, and needs
+    /// `--kafka-jars`.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
     /// Search strategy. `guided` has shown no advantage, and remains for existing scripts and campaigns.

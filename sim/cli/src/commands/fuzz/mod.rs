@@ -37,7 +37,7 @@ use faultline_scenario::expect::impact::guest_checks;
 use faultline_scenario::migration::{self, Blocker};
 use faultline_scenario::nearest::after_hint;
 use faultline_scenario::schedule::Schedule;
-use faultline_scenario::swarm::{Configuration, MIGRATION_PROFILE, Profile, Swarm};
+use faultline_scenario::swarm::{Configuration, MIGRATION_PROFILE, Profile, RACES_PROFILE, Swarm, stalls};
 use faultline_types::defect::{Defect, System};
 
 pub(crate) use self::args::Annotate;
@@ -195,6 +195,14 @@ fn request(
     let profile = if is_migration {
         prepare_migration(&mut scenario).map_err(|why| Failure::Input(format!("--profile migration: {why}")))?;
         Profile::Operations
+    } else if args.profile == RACES_PROFILE {
+        if args.keep_schedule || more.fault_budget.is_some() || args.strategy == StrategyArg::Guided {
+            let why =
+                "generates its own schedules, so it takes no --keep-schedule, --fault-budget or --strategy guided";
+            return Err(Failure::Input(format!("--profile {RACES_PROFILE} {why}")));
+        }
+        stalls::enable(&mut scenario);
+        Profile::Applications
     } else {
         Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?
     };

@@ -23,6 +23,7 @@ use faultline_report::rerun::bugs;
 use faultline_report::result::causes::label_advice;
 use faultline_report::result::failure;
 use faultline_report::result::gates::Gates;
+use faultline_report::stalls;
 use faultline_run::guard::PANIC;
 use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
@@ -274,7 +275,9 @@ fn search(
         (false, true) => Scope::SameCluster,
         (false, false) => Scope::Everything,
     };
-    shrink_within(scope, case, &target, &subject, limits, watcher).ok()
+    let shrink = |case: &Case| shrink_within(scope, case, &target, &subject, limits, watcher).ok();
+    // Naming the methods can change the run if two faults stall the same process at once.
+    stalls::with_named_methods(case).and_then(|named| shrink(&named)).or_else(|| shrink(case))
 }
 
 fn plan(case: &Case) -> Plan {

@@ -63,6 +63,7 @@ pub struct Summary<'a> {
     finished: &'a Finished,
     incidents: Vec<Incident>,
     logged_errors: Vec<String>,
+    stalls: Vec<String>,
     /// Whether Kafka's own code has violated an invariant after all losses, which therefore did not fail the run.
     has_earlier_loss: bool,
 }
@@ -80,7 +81,8 @@ impl<'a> Summary<'a> {
     pub fn new(plan: &'a Plan, finished: &'a Finished, timeline: &[Line]) -> Self {
         let logged_errors = hosted::logged_errors(&plan.scenario, timeline, &finished.judgement);
         let has_earlier_loss = hosted::has_earlier_loss(&plan.scenario, timeline, &finished.judgement);
-        Self { plan, finished, incidents: incidents::of(plan, timeline), logged_errors, has_earlier_loss }
+        let stalls = crate::stalls::lines(&plan.scenario, &plan.schedule, timeline);
+        Self { plan, finished, incidents: incidents::of(plan, timeline), logged_errors, stalls, has_earlier_loss }
     }
 
     /// Formats the first line: the status, the consequence and the faults behind it.
@@ -170,6 +172,7 @@ impl<'a> Summary<'a> {
         rows(&mut out, "Data", self.sizes(result));
         out += &self.mirror_rows(result);
         rows(&mut out, "Errors", self.logged_errors.iter().cloned());
+        rows(&mut out, "Stalls", self.stalls.iter().cloned());
 
         let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
         rows(&mut out, "Allowed", allowed);

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
@@ -50,7 +52,11 @@ final class ClassIndex {
   private record Source(Path path, ZipFile jar, ZipEntry entry) {}
 
   /** The supertypes of a class in the order of field lookup, and whether each field is moved. */
-  private record Summary(boolean isIsolated, List<String> parents, Map<String, Boolean> fields) {}
+  private record Summary(
+      boolean isIsolated,
+      List<String> parents,
+      Map<String, Boolean> fields,
+      Set<String> volatiles) {}
 
   /** Adds a jar or a directory. Earlier classes hide later ones of the same name. */
   void add(Path path) throws IOException {
@@ -140,6 +146,12 @@ final class ClassIndex {
     return declarer != null && summary(declarer).fields.get(field) ? declarer : null;
   }
 
+  /** Returns whether a field of the class path is volatile. */
+  boolean isVolatile(String owner, String field) {
+    String declarer = declarer(owner, field);
+    return declarer != null && summary(declarer).volatiles.contains(field);
+  }
+
   /** Resolves a field (JVMS 5.4.3.2). */
   private String declarer(String owner, String field) {
     if (!sources.containsKey(owner)) {
@@ -177,9 +189,13 @@ final class ClassIndex {
     }
     model.superclass().ifPresent(parent -> parents.add(parent.asInternalName()));
     Map<String, Boolean> fields = new HashMap<>();
+    Set<String> volatiles = new HashSet<>();
     for (FieldModel field : model.fields()) {
       fields.put(field.fieldName().stringValue(), isIsolated && isVariable(field));
+      if (field.flags().has(AccessFlag.VOLATILE)) {
+        volatiles.add(field.fieldName().stringValue());
+      }
     }
-    return new Summary(isIsolated, parents, fields);
+    return new Summary(isIsolated, parents, fields, volatiles);
   }
 }

@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Rewrites one class of an application: its static fields, monitors and clocks. */
+/** Rewrites one class of an application: its static fields, monitors, clocks and places. */
 final class ClassRewriter {
   /** A static method that replaces one of the JDK. */
   private record Replacement(ClassDesc owner, String name) {
@@ -108,7 +108,7 @@ final class ClassRewriter {
     if (isIsolated && (isEntry || method.methodName().equalsString("<init>"))) {
       transform = transform.andThen(new Touching(name));
     }
-    monitors.write(out, model, method, transform);
+    monitors.write(out, model, method, Places.of(model, method, index).andThen(transform));
   }
 
   private void rewriteInstruction(CodeBuilder code, CodeElement element) {

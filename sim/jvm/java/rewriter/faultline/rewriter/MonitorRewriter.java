@@ -75,8 +75,11 @@ final class MonitorRewriter implements CodeTransform {
         });
   }
 
-  private static void callLocked(
-      CodeBuilder code, ClassModel owner, MethodModel method, String body) {
+  private void callLocked(CodeBuilder code, ClassModel owner, MethodModel method, String body) {
+    // Only the JDK keeps its real monitors.
+    if (!keepsReal) {
+      Places.markEntry(code, owner, method);
+    }
     ClassDesc type = owner.thisClass().asSymbol();
     if (!Bytecode.isStatic(method)) {
       code.aload(0);

@@ -30,6 +30,7 @@ final class Commands implements Environment {
   private static final int SYNCED = 10;
   private static final int LINE = 11;
   private static final int RESET = 12;
+  private static final int STALLS = 13;
 
   private final Effects effects;
   final List<Unit> units = new ArrayList<>();
@@ -72,6 +73,7 @@ final class Commands implements Environment {
       case CLOSED -> unit.network.connection(in.getInt()).dropped(in.get());
       case SYNCED -> unit.machine.disk.synced(in.getInt(), in.get());
       case LINE -> unit.receive(text(in));
+      case STALLS -> unit.machine.stalls.set(in.getInt(), in.getLong(), texts(in));
       default -> throw new IOException("unknown command " + code);
     }
   }
@@ -147,6 +149,11 @@ final class Commands implements Environment {
   @Override
   public void report(Machine machine, Incident incident) {
     effects.incident(machine, incident);
+  }
+
+  @Override
+  public void stalls(Machine machine, String method, int line, long nanos) {
+    Logs.noteStall(machine, method, line, nanos);
   }
 
   @Override

@@ -145,6 +145,19 @@ public final class Logs {
     }
   }
 
+  /** Writes a line about a stall of the calling thread. */
+  static void noteStall(Machine machine, String method, int line, long nanos) {
+    if (directory == null) {
+      return;
+    }
+    Scheduler.whileLogging(
+        () -> {
+          String thread = Thread.currentThread().getName();
+          String place = line == 0 ? method : method + ":" + line;
+          note(machine, "stalls [" + thread + "] for " + seconds(nanos) + " s at " + place);
+        });
+  }
+
   private static void line(Machine machine, String text) {
     byte[] bytes = (seconds(Scheduler.now()) + " " + text + "\n").getBytes(UTF_8);
     append(machine, bytes, 0, bytes.length);

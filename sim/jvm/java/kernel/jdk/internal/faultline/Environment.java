@@ -11,6 +11,9 @@ public interface Environment {
   /** Passes a failure in a machine's process on to its deployer. */
   void report(Machine machine, Incidents.Incident incident);
 
+  /** Notes that the calling thread is about to stall at a line of a method. */
+  void stalls(Machine machine, String method, int line, long nanos);
+
   /** Passes a change of a watched file on to its deployer. */
   void fileChanged(Machine machine, FileWatch.Kind kind, String path, long position, byte[] bytes);
 

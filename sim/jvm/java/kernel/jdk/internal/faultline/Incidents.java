@@ -10,6 +10,7 @@ public final class Incidents {
   static final int DEAD_THREAD = 1;
   static final int EXIT = 2;
   static final int DEADLOCK = 3;
+  static final int STALL = 4;
 
   /** The least time between two reports of the same error. A loop can log thousands a second. */
   private static final long REPEAT_INTERVAL = 1_000 * Scheduler.MILLISECOND;

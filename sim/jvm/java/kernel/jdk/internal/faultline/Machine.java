@@ -5,6 +5,7 @@ public final class Machine {
   public final int index;
   public final String name;
   public final Disk disk = new Disk(this);
+  public final Stalls stalls = new Stalls();
 
   /** The process, or null while it is down. */
   public SimulatedProcess process;

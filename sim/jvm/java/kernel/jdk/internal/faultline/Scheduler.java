@@ -109,6 +109,7 @@ public final class Scheduler {
   private static void runThreads(SimulatedProcess process) {
     monotonic = process.machine.clock.monotonic(now);
     Statics.use(process.statics);
+    Stalls.isActive = process.machine.stalls.hasRules();
     Timers timers = process.timers;
     while (timers.first() != null && timers.first().deadline <= monotonic) {
       makeRunnable(timers.first());
@@ -234,7 +235,7 @@ public final class Scheduler {
     Continuation.yield(scope);
   }
 
-  /** Lets time pass for a thread that would otherwise spin at one instant forever. */
+  /** Lets time pass for a thread that is stalled, or would spin at one instant forever. */
   static void delay(long nanos) {
     Fiber self = current;
     self.process.timers.add(self, monotonic + nanos);

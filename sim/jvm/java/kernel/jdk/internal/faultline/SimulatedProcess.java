@@ -56,6 +56,7 @@ public final class SimulatedProcess {
   public SimulatedProcess(Machine machine, long key) {
     this.machine = machine;
     this.key = key;
+    machine.stalls.started(key);
   }
 
   /** Starts a thread that no other thread has asked for, such as {@code main}. */

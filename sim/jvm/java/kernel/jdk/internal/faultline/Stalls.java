@@ -1,0 +1,149 @@
+package jdk.internal.faultline;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Stalls the threads of one machine, as an operating system does when it preempts them.
+ *
+ * <p>A <em>place</em> is a line at which threads can affect each other, and the rewriter marks all
+ * of them. After a stall, a thread passes that place freely for a while. A place that it rarely
+ * reaches is therefore always due, and a busy one gets no more stalls than its share of the time.
+ *
+ * <p>No choice depends on a place that causes no stall. A rule that names just the methods in which
+ * another has stalled threads thus gives the same run, which is what shrinking starts from.
+ */
+public final class Stalls {
+  /** A rule that names no method picks one in this many. More would only slow a process down. */
+  private static final int METHODS_PER_PICK = 4;
+
+  /** The longest pause between two stalls at one place, in multiples of the longest stall. */
+  private static final int PAUSE_FACTOR = 8;
+
+  /** A stall is the longest one, halved up to this many times. */
+  private static final int HALVINGS = 8;
+
+  /** The most methods of a rule whose stalls are reported with their stacks. */
+  private static final int FEW_METHODS = 8;
+
+  /** The start of the names of the threads that observe a program, and are no part of it. */
+  private static final String OBSERVERS = "faultline-";
+
+  /** Whether the running process has a rule. It is all that a place costs otherwise. */
+  static boolean isActive;
+
+  private final List<Rule> rules = new ArrayList<>();
+
+  /** The key of the machine's first process, so that restarts keep the picked methods. */
+  private Long key;
+
+  /** One fault. */
+  private static final class Rule {
+    int id;
+    long key;
+    long since;
+    long longest;
+    List<String> methods;
+    final Map<String, Boolean> selected = new HashMap<>();
+    final Set<Long> reported = new HashSet<>();
+
+    boolean selects(String method) {
+      if (methods.isEmpty()) {
+        return choose(key, method.hashCode(), METHODS_PER_PICK) == 0;
+      }
+      Boolean known = selected.get(method);
+      if (known == null) {
+        known = false;
+        for (String name : methods) {
+          known |= method.equals(name) || method.startsWith(name.concat("."));
+        }
+        selected.put(method, known);
+      }
+      return known;
+    }
+  }
+
+  void started(long processKey) {
+    if (key == null) {
+      key = processKey;
+    }
+  }
+
+  boolean hasRules() {
+    return !rules.isEmpty();
+  }
+
+  /**
+   * Replaces a rule. Its stalls last up to {@code longest} nanoseconds, and 0 ends it. Each of
+   * {@code methods} is a package, a class or a method.
+   */
+  public void set(int id, long longest, List<String> methods) {
+    rules.removeIf(rule -> rule.id == id);
+    if (longest == 0) {
+      return;
+    }
+    Rule rule = new Rule();
+    rule.id = id;
+    rule.key = RandomStream.mix(key == null ? 0 : key, Scheduler.now());
+    rule.since = Scheduler.now();
+    rule.longest = longest;
+    rule.methods = methods;
+    rules.add(rule);
+  }
+
+  /** Marks a place in a method, which is named with its class. */
+  public static void reach(String method, int line) {
+    if (isActive && Scheduler.isSimulated()) {
+      consider(Scheduler.current, method, line);
+    }
+  }
+
+  private static void consider(Fiber self, String method, int line) {
+    if (self.isLogging) {
+      return;
+    }
+    List<Rule> rules = self.process.machine.stalls.rules;
+    for (int i = 0; i < rules.size(); i++) {
+      if (rules.get(i).selects(method)) {
+        stallIfDue(self, rules.get(i), method, line);
+        return;
+      }
+    }
+  }
+
+  private static void stallIfDue(Fiber self, Rule rule, String method, int line) {
+    long place = RandomStream.mix(method.hashCode(), line);
+    long own = RandomStream.mix(self.key, place);
+    long longestPause = rule.longest * PAUSE_FACTOR;
+    long now = Scheduler.now();
+    Long due = self.stallsDue.get(place);
+    if (now < (due != null ? due : rule.since + choose(own, 0, longestPause))) {
+      return;
+    }
+    if (self.thread.getName().startsWith(OBSERVERS) || !Scheduler.isInProcess()) {
+      return;
+    }
+
+    // Races need stalls of every size, so each power of two is equally likely.
+    long bound = rule.longest >> choose(own, now, HALVINGS);
+    long nanos = bound - choose(own, now + 1, bound / 2 + 1);
+    self.stallsDue.put(place, now + nanos + choose(own, now + 2, longestPause));
+
+    Scheduler.environment.stalls(self.process.machine, method, line, nanos);
+    if (rule.reported.add(place)) {
+      boolean needsStack = !rule.methods.isEmpty() && rule.methods.size() <= FEW_METHODS;
+      String stack = needsStack ? Incidents.frames(new Throwable().getStackTrace()) : "";
+      Incidents.report(Incidents.STALL, () -> method, () -> stack);
+    }
+    Scheduler.delay(nanos);
+  }
+
+  /** Returns a number below {@code bound} that follows from two others. */
+  private static long choose(long key, long value, long bound) {
+    return (RandomStream.mix(key, value) >>> 1) % bound;
+  }
+}
