@@ -65,6 +65,8 @@ impl ReplicaSet {
             Observation::HighWatermark { value, .. } => self.replica(who).high_watermark = value,
             Observation::LeaderBegin { leader_epoch, leo, .. } => {
                 self.replica(who).leo = leo;
+                // A leader that gets a new epoch reports no end of the old one.
+                self.leaders.retain(|_, leader| *leader != who);
                 self.leaders.insert(leader_epoch, who);
                 self.epoch = self.epoch.max(leader_epoch);
             }
@@ -123,4 +125,14 @@ pub(crate) fn partition_name(
         "" => name,
         cluster => format!("{name} ({cluster})"),
     }
+}
+
+#[test]
+fn a_broker_leads_in_one_epoch_and_a_stale_leader_keeps_its_own() {
+    let partition = TopicPartition { topic: faultline_types::id::Topic(0), partition: 0 };
+    let mut state = ReplicaSet::default();
+    for (broker, leader_epoch) in [(1, 0), (1, 1), (2, 2), (2, 3)] {
+        state.observe(ProcessId(broker), &Observation::LeaderBegin { partition, leader_epoch, leo: 0 });
+    }
+    assert_eq!(state.leaders, BTreeMap::from([(1, ProcessId(1)), (3, ProcessId(2))]));
 }

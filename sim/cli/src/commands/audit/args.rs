@@ -52,7 +52,7 @@ pub struct AuditArgs {
     /// that failure.
     #[arg(long, value_name = "FAILURE")]
     pub show: Option<String>,
-    /// The failures that the cluster must survive.
+    /// The failures that the cluster must survive. `host-lost` adds whole hosts to `broker-killed`.
     #[arg(
         long,
         value_enum,
