@@ -2,6 +2,7 @@
 
 use std::ops::ControlFlow;
 
+use models::kafka::kraft::records::Record;
 use models::observation::{Observation, Observed};
 use models::time::Span;
 use scenarios::Scenario;
@@ -225,4 +226,22 @@ fn controllers_that_restart_on_full_or_failing_disks_discard_their_metadata_sinc
         assert_eq!(has_discarded, is_affected, "{version}, {failure}");
         assert_eq!(failures(&finished).is_empty(), !is_affected, "{version}, {failure}: {:?}", failures(&finished));
     }
+}
+
+/// As on Kafka 4.1.2's jars. A heartbeat that has timed out needs two round trips for a new connection, and fails only
+/// after them.
+#[test]
+fn a_round_trip_of_one_and_a_half_seconds_to_the_controller_fences_brokers() {
+    let scenario = lightened(parse(
+        "base: three-zones\nschedule: {faults: [{at: 5s, for: 40s, fault: delay, from: host-of controller, \
+         direction: both, delay: 780ms}]}\n",
+    ));
+    let mut is_fenced = false;
+    watch(&scenario, 0, |observed| {
+        if let Observation::MetadataCommitted { records, .. } = &observed.what {
+            let is_fencing = |record: &Record| matches!(record, Record::BrokerChange { fenced: Some(true), .. });
+            is_fenced |= records.iter().any(is_fencing);
+        }
+    });
+    assert!(is_fenced);
 }

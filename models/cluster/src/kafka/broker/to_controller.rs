@@ -117,11 +117,20 @@ impl ToController {
 
     /// Drops a request that could not be sent in time, and forgets the controller (`failExpiredRequests`).
     pub(super) fn expire(&mut self, ctx: &Ctx<'_>) {
-        let old = |pending: &PendingRequest| self.retry_timeout.is_some_and(|limit| ctx.wall - pending.at >= limit);
-        if self.pending.as_ref().is_some_and(|pending| pending.sent.is_none() && old(pending)) {
+        if self.has_expired(ctx) {
             self.pending = None;
             self.controller = None;
         }
+    }
+
+    /// Returns whether the channel's thread would now find the pending request unsent and too old.
+    fn has_expired(&self, ctx: &Ctx<'_>) -> bool {
+        // The thread sleeps in `poll` until ApiVersions is answered or times out (`InterBrokerSendThread.pollOnce`).
+        if self.channel.as_ref().is_some_and(Channel::is_checking_versions) {
+            return false;
+        }
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.sent.is_none()) else { return false };
+        self.retry_timeout.is_some_and(|limit| ctx.wall - pending.at >= limit)
     }
 
     /// Handles a connection event. Returns the controller's response, if the event carried it.
@@ -160,7 +169,7 @@ impl ToController {
         if pending.sent.is_some() {
             return;
         }
-        if self.retry_timeout.is_some_and(|limit| ctx.wall - pending.at >= limit) {
+        if self.has_expired(ctx) {
             self.pending = None;
             return;
         }
