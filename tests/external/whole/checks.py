@@ -106,6 +106,24 @@ def incidents(work: Path) -> None:
         assert ".".join(method) in output, output
 
 
+def stalls(work: Path) -> None:
+    """A mistake that needs a stalled thread fails only with stalls, and shrinks to its method, shown with its stack."""
+    method = ("kafka.server.ReplicaFetcherThread", "doWork")
+    place = "new java.util.concurrent.atomic.AtomicInteger().get();"
+    late = "if (System.nanoTime() - start > 5000000L) Runtime.getRuntime().halt(7);"
+    patch(work, "3.9.1", *method, f"{{ long start = System.nanoTime(); {place} {late} }}")
+    jars = ("--kafka-jars=patched", JARS)
+    stall = "--fault=stall-threads brokers longest=50ms at 1s for 10s"
+
+    expect(work, 2, "needs --kafka-jars", "run", SMALL, stall)
+    expect(work, 0, "Nothing was lost", "run", SMALL, "--duration=10s", *jars)
+    expect(work, 1, "exited with status 7", "run", SMALL, stall, "--record=race.flt", *jars)
+    output = expect(work, 0, "threads of broker", "shrink", "race.flt", "--runs=40", *jars)
+    assert f" in {'.'.join(method)}" in output, output
+    output = expect(work, 1, "The thread ReplicaFetcherThread", "replay", "race.min.flt", *jars)
+    assert f"at {'.'.join(method)}(" in output, output
+
+
 def families(work: Path) -> None:
     """A mistake that is planted in Kafka violates an invariant of its own family."""
     one_by_one = ("--set=enable.idempotence=false", "--set=max.in.flight.requests.per.connection=1")
@@ -242,7 +260,7 @@ def signals(work: Path) -> None:
 def main() -> None:
     """Run the checks."""
     findings = (split_brain, loss, single_voter, fenced_member, full_disk, causes, incidents, families, known_bug)
-    every = (*findings, audit, mirror, releases, bad_jars, signals)
+    every = (*findings, stalls, audit, mirror, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

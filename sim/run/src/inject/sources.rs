@@ -2,8 +2,8 @@
 
 use faultline_engine::disk::DiskFault;
 use faultline_engine::net::rule::RuleId;
-use faultline_types::time::Span;
 use faultline_types::id::{FaultId, HostId, ProcessId};
+use faultline_types::time::Span;
 
 use super::{Injector, Undo};
 
