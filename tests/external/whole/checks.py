@@ -62,6 +62,12 @@ def fenced_member(work: Path) -> None:
     expect(work, 0, "No invariant was violated", *APPLICATIONS, "--seeds=1020..1021")
 
 
+def own_name(work: Path) -> None:
+    """A starting broker whose own name resolves to a peer is not taken to serve that peer's metadata."""
+    dns = "--fault=dns kafka1 name=kafka1 answer=kafka3 at 1s for 20s"
+    expect(work, 0, "Nothing was lost", "run", SMALL, dns, "--fault=host-crash kafka1 unsynced=lose at 5s for 1s", JARS)
+
+
 def full_disk(work: Path) -> None:
     """Controllers of Kafka 4 that restart on full disks discard their metadata logs, and those of 3.9 keep them."""
     run = ("run", SMALL, "--fault=fail-disk brokers errno=ENOSPC at 5s for 20s")
@@ -113,7 +119,7 @@ def stalls(work: Path) -> None:
     late = "if (System.nanoTime() - start > 5000000L) Runtime.getRuntime().halt(7);"
     patch(work, "3.9.1", *method, f"{{ long start = System.nanoTime(); {place} {late} }}")
     jars = ("--kafka-jars=patched", JARS)
-    stall = "--fault=stall-threads brokers longest=50ms at 1s for 10s"
+    stall = "--fault=stall-threads brokers longest=50ms methods=kafka.server,kafka.cluster at 1s for 10s"
 
     expect(work, 2, "needs --kafka-jars", "run", SMALL, stall)
     expect(work, 0, "Nothing was lost", "run", SMALL, "--duration=10s", *jars)
@@ -260,7 +266,7 @@ def signals(work: Path) -> None:
 def main() -> None:
     """Run the checks."""
     findings = (split_brain, loss, single_voter, fenced_member, full_disk, causes, incidents, families, known_bug)
-    every = (*findings, stalls, audit, mirror, releases, bad_jars, signals)
+    every = (*findings, own_name, stalls, audit, mirror, releases, bad_jars, signals)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

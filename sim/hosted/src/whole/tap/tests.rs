@@ -150,6 +150,26 @@ fn a_group_coordinator_that_is_alone_in_its_isr_may_not_have_committed_its_batch
 }
 
 #[test]
+fn records_beyond_the_stated_high_watermark_are_committed_only_if_the_isr_has_fetched_them() {
+    let mut broker = Broker::unfenced();
+    broker.file(EPOCHS, epochs(0, 0));
+    broker.append(0, 0);
+    let (leader, isr) = (Some(BrokerId(1)), brokers(&[1, 2, 3]));
+    let state = LeaderAndIsr { leader, leader_epoch: 0, isr, partition_epoch: 1, recovering: false };
+    let (cluster, seen) = broker.tap.cluster(&broker.process);
+    cluster.store.apply(Change::Replicas(PARTITION, brokers(&[1, 2, 3])), seen);
+    cluster.store.apply(Change::State(PARTITION, state), seen);
+
+    let (partition, store) = cluster.with_store(PARTITION);
+    for (follower, is_committed) in [(2, false), (3, true)] {
+        partition.of(broker.process.id).unwrap().on_fetched_by(BrokerId(follower), 0, 1);
+        partition.on_served_beyond(broker.process.id, 1, seen.tick, store, seen);
+        let last = seen.sightings.last().map(|sighting| &sighting.what);
+        assert_eq!(matches!(last, Some(Observation::HighWatermark { value: 1, .. })), is_committed, "{last:?}");
+    }
+}
+
+#[test]
 fn a_restart_loads_the_whole_batches_that_a_power_loss_has_left() {
     let mut broker = Broker::unfenced();
     for offset in 0..3 {

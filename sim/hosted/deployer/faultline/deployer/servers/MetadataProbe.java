@@ -26,16 +26,17 @@ final class MetadataProbe {
     byte[] request = Metadata.request(topics);
     while (true) {
       Thread.sleep(intervalMs);
-      try (Socket socket = new Socket(System.getProperty("faultline.host"), PORT)) {
-        poll(socket, request);
+      try (ProbeSocket probe = new ProbeSocket(PORT)) {
+        poll(probe, request);
       } catch (IOException error) {
-        // The broker does not listen yet, or no longer.
+        // The broker does not listen yet, or no longer, or its name resolves wrongly.
         continue;
       }
     }
   }
 
-  private void poll(Socket socket, byte[] request) throws IOException, InterruptedException {
+  private void poll(ProbeSocket probe, byte[] request) throws IOException, InterruptedException {
+    Socket socket = probe.socket;
     socket.setSoTimeout(TIMEOUT_MS);
     socket.setTcpNoDelay(true);
     DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -44,6 +45,7 @@ final class MetadataProbe {
       socket.getOutputStream().write(request);
       byte[] response = new byte[in.readInt()];
       in.readFully(response);
+      probe.checkPeer();
       if (!Arrays.equals(response, last)) {
         reportChanges(Metadata.parse(ByteBuffer.wrap(response)));
         last = response;

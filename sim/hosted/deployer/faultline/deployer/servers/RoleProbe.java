@@ -50,10 +50,12 @@ final class RoleProbe {
 
   private Role ask(Role last) {
     String response;
-    try (Socket socket = new Socket(System.getProperty("faultline.host"), CLIENT_PORT)) {
+    try (ProbeSocket probe = new ProbeSocket(CLIENT_PORT)) {
+      Socket socket = probe.socket;
       socket.setSoTimeout(TIMEOUT_MS);
       socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
       response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      probe.checkPeer();
     } catch (IOException error) {
       // A fault may block the probe of a server that still serves.
       return suggestedRole().equals(last.name) ? last : LOOKING;

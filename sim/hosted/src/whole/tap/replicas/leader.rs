@@ -61,6 +61,11 @@ impl Replica {
         follower.was_caught_up |= offset >= self.high_watermark;
     }
 
+    /// Returns whether a follower has asked for `offset` or a later one.
+    pub(super) fn has_fetched(&self, follower: BrokerId, offset: u64) -> bool {
+        self.followers.get(&follower).is_some_and(|it| it.offset >= offset)
+    }
+
     /// Handles the proof that the high watermark was at least `value` at some time after `asked`.
     pub(super) fn commit(&mut self, value: u64, asked: Tick, seen: &mut Seen) {
         if asked < self.shortened {

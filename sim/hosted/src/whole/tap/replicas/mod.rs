@@ -27,7 +27,7 @@ use super::disk::paths::{LogFile, Stage};
 use super::disk::records::Contents;
 use super::disk::segments::Effect;
 use super::seen::{Seen, Tick};
-use super::store::Store;
+use super::store::{Store, Stored};
 
 /// The stage of a broker's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -258,6 +258,27 @@ impl Partition {
         seen: &mut Seen,
     ) {
         self.update(process, seen, |replica, seen| replica.on_stated(value, stable, asked, seen));
+    }
+
+    /// Handles a consumer's records up to `end`, which lie beyond the high watermark in their own response.
+    ///
+    /// A leader reads its high watermark before the records (`Partition.readRecords`), and another thread can advance it
+    /// in between. That needs a fetch of every follower in the ISR, so without those the read stays a violation.
+    pub(super) fn on_served_beyond(
+        &mut self,
+        process: ProcessId,
+        end: u64,
+        asked: Tick,
+        store: &Store,
+        seen: &mut Seen,
+    ) {
+        let Some(state) = store.partition(self.id).map(Stored::latest) else { return };
+        self.update(process, seen, |replica, seen| {
+            let mut followers = state.isr.iter().filter(|id| Some(**id) != state.leader);
+            if followers.all(|id| replica.has_fetched(*id, end)) {
+                replica.commit(end, asked, seen);
+            }
+        });
     }
 
     /// Handles the end offset in the response to a ListOffsets request.

@@ -1,5 +1,6 @@
 //! Fetch, ListOffsets and OffsetForLeaderEpoch, which show roles, positions and high watermarks.
 
+use faultline_gateway::codec::log::LogBatch;
 use faultline_observer::kafka_protocol::messages::{
     FetchRequest, FetchResponse, ListOffsetsRequest, ListOffsetsResponse, OffsetForLeaderEpochRequest,
 };
@@ -65,6 +66,10 @@ impl End<'_> {
                     partition.on_followed(process, epoch, store, self.seen);
                 }
                 partition.on_stated(process, value, answer.last_stable_offset.try_into().ok(), asked, self.seen);
+                let batches = answer.records.as_deref().filter(|_| !is_follower).and_then(LogBatch::all);
+                if let Some(last) = batches.iter().flatten().next_back().filter(|last| last.next_offset > value) {
+                    partition.on_served_beyond(process, last.next_offset, asked, store, self.seen);
+                }
                 if let Some((replica, start)) = partition.of(process).zip(answer.log_start_offset.try_into().ok()) {
                     replica.on_log_start(start, self.seen);
                 }

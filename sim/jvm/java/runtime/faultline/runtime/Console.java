@@ -10,6 +10,11 @@ public final class Console {
     unit.effects.line(unit.machine, line);
   }
 
+  /** Returns the number of connections that the caller's process has accepted from itself. */
+  public static int loopbacks() {
+    return Network.current().loopbacks;
+  }
+
   /** Waits for the deployer's next line. */
   public static String take() throws InterruptedException {
     return Unit.current().takeLine();

@@ -23,6 +23,9 @@ final class Network {
   private int dialled;
   private int ports;
 
+  /** The number of connections that have arrived from the process itself. */
+  int loopbacks;
+
   Network(Unit unit) {
     machine = unit.machine;
     effects = unit.effects;
@@ -75,6 +78,9 @@ final class Network {
     InetSocketAddress remote = new InetSocketAddress(Names.address(peer), nextPort());
     Connection connection = new Connection(this, id, local, remote);
     connections.put(id, connection);
+    if (peer == machine) {
+      loopbacks++;
+    }
 
     Listener listener = listeners.get(port);
     if (listener != null) {
