@@ -183,7 +183,7 @@ pub fn say_span(span: Span) -> String {
     else {
         return whole;
     };
-    if whole.trim_end_matches(char::is_alphabetic).len() <= 4 {
+    if whole.trim_end_matches(char::is_alphabetic).len() <= 4 || span.as_ns().is_multiple_of(*unit) {
         return whole;
     }
     let digits = unit.ilog10() as usize;
@@ -198,6 +198,7 @@ fn long_numbers_are_displayed_as_decimals() {
         (161_100_000, "161.1ms"),
         (90_000_000_000, "90s"),
         (1_500_000_000, "1500ms"),
+        (13_756_000_000_000, "13756s"),
         (80_000, "80us"),
         (0, "0s"),
     ];
