@@ -26,8 +26,8 @@ final class MetadataProbe {
     byte[] request = Metadata.request(topics);
     while (true) {
       Thread.sleep(intervalMs);
-      try (ProbeSocket probe = new ProbeSocket(PORT)) {
-        poll(probe, request);
+      try (ProbeSocket probe = new ProbeSocket(PORT, request)) {
+        poll(probe);
       } catch (IOException error) {
         // The broker does not listen yet, or no longer, or its name resolves wrongly.
         continue;
@@ -35,14 +35,14 @@ final class MetadataProbe {
     }
   }
 
-  private void poll(ProbeSocket probe, byte[] request) throws IOException, InterruptedException {
+  private void poll(ProbeSocket probe) throws IOException, InterruptedException {
     Socket socket = probe.socket;
     socket.setSoTimeout(TIMEOUT_MS);
     socket.setTcpNoDelay(true);
     DataInputStream in = new DataInputStream(socket.getInputStream());
     byte[] last = null;
     while (true) {
-      socket.getOutputStream().write(request);
+      probe.send();
       byte[] response = new byte[in.readInt()];
       in.readFully(response);
       probe.checkPeer();

@@ -17,6 +17,7 @@ final class RoleProbe {
 
   private static final int TIMEOUT_MS = 2000;
   private static final int CLIENT_PORT = 2181;
+  private static final byte[] REQUEST = "srvr".getBytes(StandardCharsets.US_ASCII);
   private static final Role LOOKING = new Role("looking", 0);
 
   private final Gauge leader = bean("Leader");
@@ -50,10 +51,10 @@ final class RoleProbe {
 
   private Role ask(Role last) {
     String response;
-    try (ProbeSocket probe = new ProbeSocket(CLIENT_PORT)) {
+    try (ProbeSocket probe = new ProbeSocket(CLIENT_PORT, REQUEST)) {
       Socket socket = probe.socket;
       socket.setSoTimeout(TIMEOUT_MS);
-      socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+      probe.send();
       response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
       probe.checkPeer();
     } catch (IOException error) {

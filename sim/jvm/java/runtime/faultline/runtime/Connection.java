@@ -40,6 +40,9 @@ final class Connection extends Endpoint {
 
   boolean isConnected;
 
+  /** Whether the process has accepted it from itself, and it has had no data yet. */
+  boolean isNewLoopback;
+
   /** The value of {@code SO_SNDBUF}, or 0. */
   int sendBuffer;
 
@@ -109,6 +112,11 @@ final class Connection extends Endpoint {
   }
 
   void received(byte[] bytes) {
+    if (isNewLoopback) {
+      isNewLoopback = false;
+      network.loopbackOpenings.add(Network.opening(bytes));
+    }
+
     boolean isLoop = repeats != null && repeats.isLoop(bytes);
     if (!isLoop || late != null) {
       deliverLate();

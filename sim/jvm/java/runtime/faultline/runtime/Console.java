@@ -10,9 +10,12 @@ public final class Console {
     unit.effects.line(unit.machine, line);
   }
 
-  /** Returns the number of connections that the caller's process has accepted from itself. */
-  public static int loopbacks() {
-    return Network.current().loopbacks;
+  /**
+   * Returns whether a connection of the caller's process to itself has begun with this data, since
+   * the last such call. A wrong answer of DNS can lead one to another process.
+   */
+  public static boolean hasReachedItself(byte[] data) {
+    return Network.current().loopbackOpenings.remove(Network.opening(data));
   }
 
   /** Waits for the deployer's next line. */

@@ -2,8 +2,12 @@ package faultline.runtime;
 
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import jdk.internal.faultline.Machine;
 import jdk.internal.faultline.Names;
@@ -15,6 +19,8 @@ final class Network {
 
   private static final int PORTS = 28_232;
 
+  private static final int OPENING_BYTES = 32;
+
   final Machine machine;
   final Effects effects;
 
@@ -23,8 +29,8 @@ final class Network {
   private int dialled;
   private int ports;
 
-  /** The number of connections that have arrived from the process itself. */
-  int loopbacks;
+  /** The first data of the connections that have arrived from the process itself. */
+  final Set<ByteBuffer> loopbackOpenings = new HashSet<>();
 
   Network(Unit unit) {
     machine = unit.machine;
@@ -43,6 +49,11 @@ final class Network {
       throw new IllegalStateException(machine.name + " has no socket " + id);
     }
     return connection;
+  }
+
+  /** Returns the start of a connection's data, which its first packet holds in any case. */
+  static ByteBuffer opening(byte[] data) {
+    return ByteBuffer.wrap(Arrays.copyOf(data, OPENING_BYTES));
   }
 
   int nextPort() {
@@ -78,9 +89,7 @@ final class Network {
     InetSocketAddress remote = new InetSocketAddress(Names.address(peer), nextPort());
     Connection connection = new Connection(this, id, local, remote);
     connections.put(id, connection);
-    if (peer == machine) {
-      loopbacks++;
-    }
+    connection.isNewLoopback = peer == machine;
 
     Listener listener = listeners.get(port);
     if (listener != null) {
