@@ -16,6 +16,8 @@ use faultline_types::observation::{Observation, Observed};
 
 /// Most frames of a stalled thread in a report. The outer ones are those of its event loop.
 const MAX_FRAMES: usize = 6;
+/// Most places in a report. A class or a package has dozens.
+const MAX_PLACES: usize = 4;
 
 /// Returns the same run, with each fault naming the methods in which it has stalled a thread, so that shrinking can
 /// remove them one by one. Returns `None` if the case stalls no threads.
@@ -74,10 +76,13 @@ pub(crate) fn lines(scenario: &Scenario, schedule: &Schedule, timeline: &[Line])
             continue;
         };
         unreached.retain(|name| !method.starts_with(name.as_str()));
-        if places.insert(stack.lines().next()) {
+        if places.insert(stack.lines().next()) && places.len() <= MAX_PLACES {
             lines.push(format!("The thread {thread} of {}:", deployment.name(*process)));
             lines.extend(stack.lines().take(MAX_FRAMES).map(|frame| frame.replace('\t', "  ")));
         }
+    }
+    if places.len() > MAX_PLACES {
+        lines.push(format!("Threads stalled at {} places in all, and the logs have each stall.", places.len()));
     }
     for name in unreached {
         lines.push(format!("No thread reached a lock, a volatile field or a blocking call in {name}."));

@@ -1,8 +1,6 @@
 package jdk.internal.faultline;
 
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Map;
 import jdk.internal.vm.Continuation;
 
 /** A simulated thread. */
@@ -44,8 +42,8 @@ public final class Fiber extends Continuation {
   int emptyPolls;
   final Spin spin = new Spin();
 
-  /** The true time from which it can be stalled again at each place where it has been. */
-  final Map<Long, Long> stallsDue = new HashMap<>();
+  /** A hash of its name without digits, which all threads of a pool share; null until needed. */
+  Long pool;
 
   /** Whether it formats a log line, which must leave no trace in the run. */
   boolean isLogging;

@@ -11,8 +11,8 @@ import java.util.Set;
  * Stalls the threads of one machine, as an operating system does when it preempts them.
  *
  * <p>A <em>place</em> is a line at which threads can affect each other, and the rewriter marks all
- * of them. After a stall, a thread passes that place freely for a while. A place that it rarely
- * reaches is therefore always due, and a busy one gets no more stalls than its share of the time.
+ * of them. After a stall, the thread and the others of its pool pass that place freely for a while.
+ * A rare place or thread is therefore always due, and a busy one gets only its share of the time.
  *
  * <p>No choice depends on a place that causes no stall. A rule that names just the methods in which
  * another has stalled threads thus gives the same run, which is what shrinking starts from.
@@ -49,6 +49,10 @@ public final class Stalls {
     long longest;
     List<String> methods;
     final Map<String, Boolean> selected = new HashMap<>();
+
+    /** The true time from which a pool can be stalled again at a place, by a hash of both. */
+    final Map<Long, Long> due = new HashMap<>();
+
     final Set<Long> reported = new HashSet<>();
 
     boolean selects(String method) {
@@ -117,10 +121,10 @@ public final class Stalls {
 
   private static void stallIfDue(Fiber self, Rule rule, String method, int line) {
     long place = RandomStream.mix(method.hashCode(), line);
-    long own = RandomStream.mix(self.key, place);
+    long own = RandomStream.mix(rule.key + pool(self), place);
     long longestPause = rule.longest * PAUSE_FACTOR;
     long now = Scheduler.now();
-    Long due = self.stallsDue.get(place);
+    Long due = rule.due.get(own);
     if (now < (due != null ? due : rule.since + choose(own, 0, longestPause))) {
       return;
     }
@@ -131,7 +135,7 @@ public final class Stalls {
     // Races need stalls of every size, so each power of two is equally likely.
     long bound = rule.longest >> choose(own, now, HALVINGS);
     long nanos = bound - choose(own, now + 1, bound / 2 + 1);
-    self.stallsDue.put(place, now + nanos + choose(own, now + 2, longestPause));
+    rule.due.put(own, now + nanos + choose(own, now + 2, longestPause));
 
     Scheduler.environment.stalls(self.process.machine, method, line, nanos);
     if (rule.reported.add(place)) {
@@ -140,6 +144,17 @@ public final class Stalls {
       Incidents.report(Incidents.STALL, () -> method, () -> stack);
     }
     Scheduler.delay(nanos);
+  }
+
+  private static long pool(Fiber fiber) {
+    if (fiber.pool == null) {
+      long hash = 0;
+      for (char letter : fiber.thread.getName().toCharArray()) {
+        hash = Character.isDigit(letter) ? hash : RandomStream.mix(hash, letter);
+      }
+      fiber.pool = hash;
+    }
+    return fiber.pool;
   }
 
   /** Returns a number below {@code bound} that follows from two others. */
