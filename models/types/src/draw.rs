@@ -14,8 +14,6 @@ pub enum Draw {
     Between(u64, u64),
     /// The value must fit other properties or the cluster's size, so `faultline_scenario::swarm` derives it from them.
     Coupled,
-    /// It gets the value that is generated for this earlier property, which has no effect without it.
-    Like(&'static str),
     /// It is not generated, for this reason.
     Never(&'static str),
 }

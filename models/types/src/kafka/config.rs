@@ -8,7 +8,7 @@ use super::profile::ClientProfile;
 use super::start::{Preset, StartState};
 use super::transaction::IsolationLevel;
 use crate::defect::Defects;
-use crate::draw::Draw::{Always, Between, Coupled, Like, Never, OneOf};
+use crate::draw::Draw::{Always, Between, Coupled, Never, OneOf};
 use crate::draw::{GIVEN, HARMFUL, ONLY_VALIDATES, SUPERSEDED};
 use crate::options::{OptionValue, options};
 use crate::time::Span;
@@ -99,7 +99,7 @@ options! {
         log_flush_interval_ms: Option<u64> = None, "log.flush.interval.ms" => Between(2_000, 10_000);
         /// Period of the flusher. By default it runs only once, 30 s after the start.
         log_flush_scheduler_interval_ms: u64 = 9_223_372_036_854_775_807, "log.flush.scheduler.interval.ms" in 1..=9_223_372_036_854_775_807u64
-            => Like("log.flush.interval.ms");
+            => Coupled;
         /// Interval between recovery point checkpoints.
         log_flush_offset_checkpoint_interval_ms: u32 = 60_000, "log.flush.offset.checkpoint.interval.ms" in 1..=2_147_483_647
             => Between(1_000, 20_000);

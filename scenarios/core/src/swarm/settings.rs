@@ -12,6 +12,9 @@ use crate::scenario::Scenario;
 /// A cluster changes one property in this many.
 const RARITY: u64 = 12;
 
+const FLUSH_INTERVAL: &str = "log.flush.interval.ms";
+const FLUSHER_PERIOD: &str = "log.flush.scheduler.interval.ms";
+
 /// Gives some properties one of the values that every cluster gets.
 pub(super) fn pick<T: Table>(config: &mut T, names: &[&str], random: &mut Random) {
     for name in names {
@@ -83,9 +86,10 @@ struct Changes<T> {
 impl<T: Table> Changes<T> {
     fn generate(defaults: T, random: &mut Random) -> Self {
         let mut values: Vec<(usize, String)> = Vec::new();
-        for (row, (_, draw)) in T::DRAWS.iter().enumerate() {
-            if let Draw::Like(other) = *draw {
-                if let Some((_, value)) = values.iter().find(|(earlier, _)| T::DRAWS[*earlier].0 == other) {
+        for (row, (name, draw)) in T::DRAWS.iter().enumerate() {
+            // A flush interval has no effect without the flusher, so that gets the same period.
+            if *name == FLUSHER_PERIOD {
+                if let Some((_, value)) = values.iter().find(|(earlier, _)| T::DRAWS[*earlier].0 == FLUSH_INTERVAL) {
                     values.push((row, value.clone()));
                 }
                 continue;
@@ -100,7 +104,7 @@ impl<T: Table> Changes<T> {
             match *draw {
                 Draw::OneOf(all) => values.push((row, (*own.pick(all)).to_owned())),
                 Draw::Between(low, high) => values.push((row, rounded(own.log_uniform(low, high)).to_string())),
-                Draw::Always(_) | Draw::Coupled | Draw::Like(_) | Draw::Never(_) => {}
+                Draw::Always(_) | Draw::Coupled | Draw::Never(_) => {}
             }
         }
         Self { defaults, values }
