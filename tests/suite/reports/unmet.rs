@@ -55,8 +55,10 @@ fn stale_metadata_leads_to_a_migration_that_was_finalized_early() {
 
 #[test]
 fn a_lag_leads_to_a_transform_whose_sends_timed_out_until_the_final_read() {
-    let settings = [("kafka.version", "fixed")];
-    let (finished, result) = generated("kraft-stretch-cluster", &settings, Profile::Applications, 1_603_617);
+    let base = scenario("kraft-stretch-cluster").with_settings(&[("kafka.version", "fixed")]).unwrap();
+    let case = Swarm { base, profile: Profile::Applications, configuration: Configuration::Varied }.case(1_603_617);
+    // This schedule fails with about one seed in 150.
+    let (finished, result) = RunResult::of_run(Run::new(case.scenario, 71, &case.schedule));
 
     assert_eq!(first_violation(&finished), "L-CONSUME");
     let phrases = ["of consumer-frankfurt-3 in a row", "delivery.timeout.ms=15000", "too late to catch up"];
