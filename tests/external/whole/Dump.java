@@ -10,9 +10,8 @@ public final class Dump {
 
   private Dump() {}
 
-  /** Starts saving to a directory, which also gets the class path. */
-  public static void premain(String directory) throws IOException {
-    Files.writeString(Path.of(directory, "class-path"), System.getProperty("java.class.path"));
+  /** Starts saving to a directory. */
+  public static void premain(String directory) {
     Path file = Path.of(directory, ProcessHandle.current().pid() + ".exec");
     Thread thread = new Thread(() -> keepSaving(file), "coverage");
     thread.setDaemon(true);

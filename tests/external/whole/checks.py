@@ -267,7 +267,7 @@ def signals(work: Path) -> None:
 def verifiers(work: Path) -> None:
     """All verifiers pass under a fault, and a client that calls back twice breaks a guarantee."""
     run = ("run", SMALL, "--fault=kill broker1 at 5s for 10s", "--duration=25s")
-    every = "--set=kafka_verifiers=producer,group,transactions,admin,share-group,streams"
+    every = "--set=kafka_verifiers=producer,consumer,group,transactions,admin,share-group,streams"
     expect(work, 0, "Nothing was lost", *run, every, "--kafka-jars=4.4.0")
 
     method = ("org.apache.kafka.clients.producer.internals.ProducerBatch", "completeFutureAndFireCallbacks")

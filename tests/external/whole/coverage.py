@@ -12,7 +12,7 @@ import zipfile
 from collections import Counter
 from pathlib import Path
 
-from common import sim
+from common import RELEASES, sim
 
 VERSION = "0.8.14"
 JDK = Path(os.environ["FAULTLINE_JDK"]) / "bin"
@@ -29,6 +29,12 @@ PARTS = {
 }
 
 
+def jacoco(work: Path, *words: str) -> None:
+    """Run a command of JaCoCo."""
+    java = (JDK / "java", "-XX:TieredStopAtLevel=1", "-jar", f"org.jacoco.cli-{VERSION}-nodeps.jar")
+    subprocess.run([*java, *words, "--quiet"], cwd=work, check=True)
+
+
 def prepare_agents(work: Path) -> str:
     """Fetch JaCoCo and build the agent that saves its data. Return the JVM's options."""
     for artifact in (f"org.jacoco.agent:{VERSION}:jar:runtime", f"org.jacoco.cli:{VERSION}:jar:nodeps"):
@@ -39,22 +45,35 @@ def prepare_agents(work: Path) -> str:
     with zipfile.ZipFile(work / "dump.jar", "w") as jar:
         jar.writestr("META-INF/MANIFEST.MF", "Premain-Class: Dump\n")
         jar.write(work / "Dump.class", "Dump.class")
-    return f"-javaagent:{agent}=output=none,includes=kafka.*:org.apache.kafka.* -javaagent:{work}/dump.jar={work}"
+    return f"-javaagent:{agent}=output=none,excludes=* -javaagent:{work}/dump.jar={work}"
 
 
-def collect_classes(work: Path) -> Path:
-    """Copy the rewritten classes into one jar, because JaCoCo knows a class by the hash of its bytes."""
-    seen = set()
-    with zipfile.ZipFile(work / "classes.jar", "w") as all_classes:
-        for entry in (work / "class-path").read_text().split(os.pathsep):
-            if not entry.endswith(".jar"):
-                continue
-            with zipfile.ZipFile(entry) as jar:
-                for name in jar.namelist():
-                    if name.startswith(("kafka/", "org/apache/kafka/")) and name not in seen:
-                        seen.add(name)
-                        all_classes.writestr(name, jar.read(name))
-    return work / "classes.jar"
+def instrument(work: Path, rewritten: Path) -> None:
+    """Add probes to Kafka's classes in a jar of the cache, and keep those without probes as `classes.jar`.
+
+    An agent cannot do that, because the JVM verifies what an agent has changed, and these classes have no stack maps.
+    """
+    with zipfile.ZipFile(rewritten) as jar:
+        classes = {name: jar.read(name) for name in jar.namelist()}
+    with zipfile.ZipFile(work / "classes.jar", "w") as jar:
+        for name, code in classes.items():
+            if part_of(name.rpartition("/")[0].replace("/", ".")):
+                jar.writestr(name, code)
+
+    jacoco(work, "instrument", "classes.jar", "--dest=probed")
+    with zipfile.ZipFile(work / "probed/classes.jar") as jar:
+        classes |= {name: jar.read(name) for name in jar.namelist()}
+    with zipfile.ZipFile(rewritten, "w") as jar:
+        for name, code in classes.items():
+            jar.writestr(name, code)
+
+
+def fuzz(*words: str, **environment: str) -> str:
+    """Run a campaign with the script's flags, and return its first line."""
+    status, output = sim(Path.cwd(), "fuzz", *sys.argv[2:], *words, limit=86_400, **environment)
+    if status not in (0, 1):
+        sys.exit(output)
+    return output.splitlines()[0]
 
 
 def part_of(package: str) -> str | None:
@@ -68,17 +87,21 @@ def part_of(package: str) -> str | None:
 def main() -> None:
     """Run the campaign, and print the share of each part's lines that it has reached."""
     work = Path(sys.argv[1]).resolve()
-    work.mkdir(parents=True)
+    # The classes with probes must not get into the shared cache.
+    cache = work / "cache/faultline"
+    cache.mkdir(parents=True)
+    RELEASES.mkdir(parents=True, exist_ok=True)
+    (cache / "releases").symlink_to(RELEASES)
+    os.environ.update(XDG_CACHE_HOME=str(cache.parent), FAULTLINE_FIX_RERUNS="0")
     options = f"{os.environ.get('FAULTLINE_JVM_OPTIONS', '')} {prepare_agents(work)}"
-    words = ("fuzz", *sys.argv[2:], "--out", str(work / "campaign"))
-    status, output = sim(Path.cwd(), *words, limit=86_400, FAULTLINE_JVM_OPTIONS=options, FAULTLINE_FIX_RERUNS="0")
-    if status not in (0, 1):
-        sys.exit(output)
-    print(output.splitlines()[0])
+
+    fuzz("--for=1s")
+    [rewritten] = cache.glob("jars-*/classes.jar")
+    instrument(work, rewritten)
+    print(fuzz(f"--out={work}/campaign", FAULTLINE_JVM_OPTIONS=options))
 
     dumps = map(str, work.glob("*.exec"))
-    report = ("report", *dumps, "--classfiles", str(collect_classes(work)), "--csv=report.csv", "--html=html")
-    subprocess.run([JDK / "java", "-jar", f"org.jacoco.cli-{VERSION}-nodeps.jar", *report], cwd=work, check=True)
+    jacoco(work, "report", *dumps, "--classfiles=classes.jar", "--csv=report.csv", "--html=html")
     reached: Counter[str | None] = Counter()
     lines: Counter[str | None] = Counter()
     with (work / "report.csv").open() as file:

@@ -57,17 +57,20 @@ pub enum Verifier {
     ShareGroup,
     /// Kafka Streams with exactly-once processing.
     Streams,
+    /// Consumers that read, pause, seek and change their subscriptions.
+    Consumer,
 }
 
 impl Verifier {
     /// All verifiers, with their names in scenario files.
-    pub const NAMES: [(&str, Self); 6] = [
+    pub const NAMES: [(&str, Self); 7] = [
         ("producer", Self::Producer),
         ("group", Self::Group),
         ("transactions", Self::Transactions),
         ("admin", Self::Admin),
         ("share-group", Self::ShareGroup),
         ("streams", Self::Streams),
+        ("consumer", Self::Consumer),
     ];
 
     /// Returns its name in scenario files.

@@ -21,7 +21,7 @@ use serde_json::json;
 
 use super::deployer::Context;
 use super::incidents::without_runtime_frames;
-use super::layout::Layout;
+use super::layout::{Layout, is_at_least};
 
 /// A line from a verifier.
 #[derive(Debug, Deserialize)]
@@ -82,13 +82,15 @@ impl Verifiers {
     pub(super) fn add_to(&self, program: &mut Program, process: &Process, layout: &Layout) {
         let Some(host) = self.hosts.get(&process.id) else { return };
         let scenario = layout.scenario_of(process.cluster);
+        let releases = [&layout.release, layout.client_release(process.cluster)];
+        let is_from = |major, minor| scenario.is_kraft() && releases.iter().all(|it| is_at_least(it, major, minor));
         let task = json!({
             "verifiers": host.verifiers,
             "incarnation": host.restarts,
             "bootstrap": layout.bootstrap(process.cluster),
             "replication_factor": scenario.workload.replication_factor,
-            "has_consumer_protocol": scenario.is_kraft()
-                && [&layout.release, layout.client_release(process.cluster)].iter().all(|it| super::layout::is_at_least(it, 4, 0)),
+            "has_consumer_protocol": is_from(4, 0),
+            "has_streams_protocol": is_from(4, 2),
             "directory": data_path(layout.host(process.id), "state"),
         });
         program.properties.push(("faultline.verifiers".to_owned(), task.to_string()));

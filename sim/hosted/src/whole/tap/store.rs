@@ -58,6 +58,8 @@ impl Stored {
 pub(super) struct Store {
     pub(super) is_kraft: bool,
     pub(super) has_compaction: bool,
+    /// Whether the workload has transactions, so that their states are followed.
+    pub(super) has_transactions: bool,
     pub(super) offsets_retention: Span,
     topics: BTreeMap<Uuid, Topic>,
     partitions: BTreeMap<TopicPartition, Stored>,
@@ -75,6 +77,7 @@ impl Store {
         Self {
             is_kraft: kafka.is_kraft(),
             has_compaction: has_compaction(scenario),
+            has_transactions: scenario.workload.has_transactions(),
             offsets_retention: Span::from_secs(u64::from(minutes) * 60),
             topics: BTreeMap::new(),
             partitions: BTreeMap::new(),

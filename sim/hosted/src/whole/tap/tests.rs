@@ -90,7 +90,12 @@ fn batch(offset: u64, epoch: i32) -> Vec<u8> {
 }
 
 fn batch_of(offset: u64, epoch: i32, record: &[u8]) -> Vec<u8> {
-    let checked = [&[0; 22][..], &[0xff; 14], &1_i32.to_be_bytes(), record].concat();
+    batch_with(&[&[0; 22][..], &[0xff; 14]].concat(), offset, epoch, record)
+}
+
+/// Returns a batch whose `header` has the fields from the attributes to the base sequence.
+fn batch_with(header: &[u8], offset: u64, epoch: i32, record: &[u8]) -> Vec<u8> {
+    let checked = [header, &1_i32.to_be_bytes(), record].concat();
     let body = [&epoch.to_be_bytes()[..], &[2], &crc32c::crc32c(&checked).to_be_bytes(), &checked].concat();
     [&offset.to_be_bytes()[..], &(body.len() as u32).to_be_bytes(), &body].concat()
 }
@@ -147,6 +152,24 @@ fn a_group_coordinator_that_is_alone_in_its_isr_may_not_have_committed_its_batch
     partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
     let last = seen.sightings.last().map(|sighting| &sighting.what);
     assert!(matches!(last, Some(Observation::Append { role: ReplicaRole::Leader, .. })), "{last:?}");
+}
+
+#[test]
+fn a_transaction_in_the_offsets_topic_is_reported_only_if_the_states_of_transactions_are_followed() {
+    for has_transactions in [false, true] {
+        let mut broker = Broker::unfenced();
+        let (cluster, seen) = broker.tap.cluster(&broker.process);
+        cluster.store.has_transactions = has_transactions;
+
+        // The attributes mark the batch as transactional, and its producer has id, epoch and sequence 0.
+        let header = [&[0, 0x10][..], &[0; 34]].concat();
+        let bytes = batch_with(&header, 0, 0, &[16, 0, 0, 0, 4, 0, 2, 1, 0]);
+        let (partition, store) = cluster.with_store(TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 0 });
+        let file = ("data0", LogFile::Segment(0, Stage::Live));
+        partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
+        let last = seen.sightings.last().map(|sighting| &sighting.what);
+        assert_eq!(matches!(last, Some(Observation::Append { .. })), !has_transactions, "{last:?}");
+    }
 }
 
 #[test]

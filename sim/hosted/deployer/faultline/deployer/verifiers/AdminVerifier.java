@@ -6,34 +6,21 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /**
- * Two threads share an admin client. They create, change, move and delete topics, and describe the
- * cluster. Each call ends within its timeout, and a topic that was created exists until it is
- * deleted.
+ * Two threads share an admin client. They create and delete topics, and make the {@link AdminCalls}.
+ * Each call ends within its timeout, and a topic that was created exists until it is deleted.
  */
 final class AdminVerifier extends Verifier {
   private static final int TIMEOUT_MS = 10_000;
@@ -45,7 +32,9 @@ final class AdminVerifier extends Verifier {
   /** The topics whose creation was acknowledged, and whose deletion nobody has asked for. */
   private final Set<String> existing = Collections.synchronizedSet(new HashSet<>());
 
-  private final List<Integer> brokers = new ArrayList<>();
+  /** The log directories of each broker, by its id. */
+  private final Map<Integer, List<String>> logDirs = new TreeMap<>();
+
   private Admin client;
 
   AdminVerifier(Task task) {
@@ -54,9 +43,10 @@ final class AdminVerifier extends Verifier {
 
   @Override
   void setUp() throws Exception {
-    createTopic(lasting, 2, Map.of());
-    brokers.clear();
-    admin.describeCluster().nodes().get().stream().map(Node::id).sorted().forEach(brokers::add);
+    createTopic(lasting, 2, Map.of("segment.ms", "2000", "min.cleanable.dirty.ratio", "0.01"));
+    List<Integer> brokers = admin.describeCluster().nodes().get().stream().map(Node::id).toList();
+    var described = admin.describeLogDirs(brokers).allDescriptions().get();
+    described.forEach((id, own) -> logDirs.put(id, own.keySet().stream().sorted().toList()));
   }
 
   @Override
@@ -77,29 +67,32 @@ final class AdminVerifier extends Verifier {
   }
 
   private void write() throws Exception {
-    KafkaProducer<String, String> producer = producer("max.block.ms", 1_000);
+    KafkaProducer<String, String> producer = producer("max.block.ms", 1_000, "client.id", lasting);
     while (isBusy()) {
-      attempt("send", () -> producer.send(new ProducerRecord<>(lasting, Chance.below(2), "", "")));
+      var record = new ProducerRecord<>(lasting, Chance.below(2), "key" + Chance.below(3), "");
+      attempt("send", () -> producer.send(record));
       Thread.sleep(500);
     }
     producer.close(Duration.ZERO);
   }
 
   private void operate(String prefix) throws Exception {
+    AdminCalls calls = new AdminCalls(client, lasting, logDirs);
     List<String> own = new ArrayList<>();
     for (int step = 0; isBusy(); step++) {
       String fresh = task.unique(prefix + step);
-      String topic = own.isEmpty() || Chance.oneIn(2) ? lasting : own.get(Chance.below(own.size()));
+      String topic = own.isEmpty() || Chance.oneIn(2) ? lasting : Chance.among(own);
       attempt(
           "a call of the admin client",
           () -> {
-            switch (Chance.below(4)) {
+            switch (Chance.below(6)) {
               case 0 -> createOrDelete(own, fresh);
-              case 1 -> await(describe(topic));
-              default -> await(change(topic));
+              case 1 -> await(calls.onCluster());
+              case 2 -> await(calls.onCoordinator(topic));
+              default -> await(calls.onTopic(topic));
             }
           });
-      Thread.sleep(Chance.between(100, 2_000));
+      Thread.sleep(Chance.between(50, 1_500));
     }
   }
 
@@ -113,54 +106,6 @@ final class AdminVerifier extends Verifier {
       existing.remove(topic);
       await(client.deleteTopics(List.of(topic)).all());
     }
-  }
-
-  private Future<?> change(String topic) {
-    TopicPartition partition = new TopicPartition(topic, 0);
-    return switch (Chance.below(7)) {
-      case 0 -> client.createPartitions(Map.of(topic, NewPartitions.increaseTo(3))).all();
-      case 1 -> {
-        var entry = new ConfigEntry("segment.ms", "" + Chance.between(500, 50_000));
-        var change = List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET));
-        yield client.incrementalAlterConfigs(Map.of(resource(topic), change)).all();
-      }
-      case 2 -> client.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(-1))).all();
-      case 3 -> client.electLeaders(ElectionType.PREFERRED, Set.of(partition)).partitions();
-      case 4 -> {
-        var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, lasting));
-        var rate = new ClientQuotaAlteration.Op("producer_byte_rate", Chance.of(1e6, null));
-        var change = new ClientQuotaAlteration(entity, List.of(rate));
-        yield client.alterClientQuotas(List.of(change)).all();
-      }
-      default -> client.alterPartitionReassignments(Map.of(partition, target())).all();
-    };
-  }
-
-  /** Returns the replicas of a reassignment, or nothing to cancel one. */
-  private Optional<NewPartitionReassignment> target() {
-    List<Integer> replicas = new ArrayList<>(brokers);
-    Collections.rotate(replicas, Chance.below(replicas.size()));
-    var target =
-        new NewPartitionReassignment(replicas.subList(0, 1 + Chance.below(replicas.size())));
-    return Chance.oneIn(4) ? Optional.empty() : Optional.of(target);
-  }
-
-  @SuppressWarnings("removal") // `listGroups` needs 4.1.
-  private Future<?> describe(String topic) {
-    TopicPartition partition = new TopicPartition(topic, 0);
-    return switch (Chance.below(7)) {
-      case 0 -> client.describeConfigs(List.of(resource(topic))).all();
-      case 1 -> client.listOffsets(Map.of(partition, OffsetSpec.latest())).all();
-      case 2 -> client.describeLogDirs(brokers).allDescriptions();
-      case 3 -> client.listConsumerGroups().all();
-      case 4 -> client.listPartitionReassignments().reassignments();
-      case 5 -> client.describeClientQuotas(ClientQuotaFilter.all()).entities();
-      default -> client.describeCluster().nodes();
-    };
-  }
-
-  private static ConfigResource resource(String topic) {
-    return new ConfigResource(ConfigResource.Type.TOPIC, topic);
   }
 
   /** Waits in several turns, so that a pause of the process is not taken for a call that hangs. */
@@ -179,7 +124,7 @@ final class AdminVerifier extends Verifier {
   @Override
   void checkFinally() throws Exception {
     // A broker that is cut off permanently may know nothing of the topics.
-    if (admin.describeCluster().nodes().get().size() < brokers.size()
+    if (admin.describeCluster().nodes().get().size() < logDirs.size()
         || !isHealthy(List.of(lasting))) {
       return;
     }

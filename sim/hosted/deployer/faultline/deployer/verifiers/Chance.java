@@ -1,5 +1,6 @@
 package faultline.deployer.verifiers;
 
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -22,6 +23,10 @@ final class Chance {
   /** Returns a number in a range, of which each order of magnitude is equally likely. */
   static int between(int low, int high) {
     return (int) (low * StrictMath.pow((double) high / low, random().nextDouble()));
+  }
+
+  static <T> T among(List<T> values) {
+    return values.get(below(values.size()));
   }
 
   @SafeVarargs

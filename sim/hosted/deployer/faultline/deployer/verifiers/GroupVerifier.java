@@ -45,10 +45,9 @@ final class GroupVerifier extends Verifier {
 
   @Override
   void begin() {
-    boolean hasConsumerProtocol = task.shared().get("has_consumer_protocol").asBoolean();
     String assignor = Chance.of("Range", "Sticky", "CooperativeSticky", "CooperativeSticky");
     // A group may mix both protocols, as during the migration of its members.
-    int modern = hasConsumerProtocol ? Chance.of(0, 0, 1, MEMBERS) : 0;
+    int modern = task.has("consumer_protocol") ? Chance.of(0, 0, 1, MEMBERS) : 0;
     for (int i = 0; i < MEMBERS; i++) {
       boolean isModern = i < modern;
       int longestMs = i == 0 ? 60_000 : 10_000;

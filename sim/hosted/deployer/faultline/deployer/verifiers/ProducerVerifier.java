@@ -26,7 +26,7 @@ final class ProducerVerifier extends Verifier {
   private static final int PARTITIONS = 2;
 
   /** The bytes of all values after which bursts are small. Each byte costs time and memory. */
-  private static final long MAX_BYTES = 8 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
   private final List<TopicPartition> partitions = new ArrayList<>();
   private final AtomicLong ids = new AtomicLong();
@@ -60,7 +60,9 @@ final class ProducerVerifier extends Verifier {
   }
 
   private void write() throws Exception {
-    int batchBytes = Chance.between(100, 200_000);
+    // Only a burst of large records fills the sockets, so that a request is sent in several parts.
+    boolean isBulk = Chance.oneIn(2);
+    int batchBytes = isBulk ? Chance.between(100_000, 500_000) : Chance.between(100, 100_000);
     int lingerMs = Chance.of(0, 5, 100);
     int requestMs = Chance.between(500, 10_000);
     KafkaProducer<String, String> producer =
@@ -69,7 +71,7 @@ final class ProducerVerifier extends Verifier {
             "compression.type", Chance.of("none", "none", "gzip"),
             "batch.size", batchBytes,
             "linger.ms", lingerMs,
-            "buffer.memory", Chance.of(4 * batchBytes + 100_000, 32 << 20),
+            "buffer.memory", Chance.of(8 * batchBytes + 100_000, 32 << 20),
             "send.buffer.bytes", Chance.of(1024, 131_072),
             "max.in.flight.requests.per.connection", Chance.of(1, 5),
             "max.block.ms", Chance.between(100, 5_000),
@@ -77,7 +79,7 @@ final class ProducerVerifier extends Verifier {
             "request.timeout.ms", requestMs,
             "delivery.timeout.ms", requestMs + lingerMs + Chance.between(1, 10_000));
 
-    int valueBytes = Math.min(batchBytes / 3, Chance.between(10, 60_000));
+    int valueBytes = batchBytes / Chance.between(2, isBulk ? 6 : 100);
     Thread second = Verifiers.spawn(task.unique("second"), () -> send(producer, valueBytes));
     send(producer, valueBytes);
     second.join();
@@ -103,7 +105,7 @@ final class ProducerVerifier extends Verifier {
   }
 
   private Future<RecordMetadata> sendOne(KafkaProducer<String, String> producer, int length) {
-    TopicPartition to = partitions.get(Chance.below(partitions.size()));
+    TopicPartition to = Chance.among(partitions);
     long id = ids.incrementAndGet();
     bytes.addAndGet(length);
     AtomicBoolean wasCalled = new AtomicBoolean();

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
@@ -121,7 +122,10 @@ final class ShareGroupVerifier extends Verifier {
         .commitSync(Duration.ofSeconds(10))
         .forEach(
             (partition, error) -> {
-              error.ifPresent(it -> onError("an acknowledgement", it));
+              // The client reports a lost connection as an unknown error of the server.
+              error
+                  .filter(it -> !(it instanceof UnknownServerException))
+                  .ifPresent(it -> onError("an acknowledgement", it));
               accepting.forEach(
                   (position, count) -> {
                     if (error.isEmpty() && position.startsWith(partition.partition() + "@")) {

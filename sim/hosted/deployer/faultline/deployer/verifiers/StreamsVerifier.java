@@ -26,6 +26,9 @@ final class StreamsVerifier extends Verifier {
   private final String input = task.unique("input");
   private final String output = task.unique("output");
 
+  /** Whether the brokers assign the tasks (KIP-1071). */
+  private boolean hasStreamsProtocol;
+
   StreamsVerifier(Task task) {
     super(task);
   }
@@ -38,7 +41,8 @@ final class StreamsVerifier extends Verifier {
 
   @Override
   void begin() {
-    int standbys = Chance.below(2);
+    hasStreamsProtocol = task.has("streams_protocol") && Chance.oneIn(2);
+    int standbys = hasStreamsProtocol ? 0 : Chance.below(2);
     spawn("writer", this::write);
     spawn("reader", this::read);
     spawn("lasting", () -> runInstance("lasting", standbys, Integer.MAX_VALUE));
@@ -71,11 +75,16 @@ final class StreamsVerifier extends Verifier {
             "replication.factor", task.replicationFactor(),
             "num.standby.replicas", standbys,
             "commit.interval.ms", Chance.between(100, 2_000),
-            "session.timeout.ms", 10_000,
             "cache.max.bytes.buffering", 0,
             "statestore.cache.max.bytes", 0,
             "default.key.serde", Serdes.StringSerde.class.getName(),
             "default.value.serde", Serdes.StringSerde.class.getName());
+    if (hasStreamsProtocol) {
+      properties.put("group.protocol", "streams");
+    } else {
+      properties.put("session.timeout.ms", "10000");
+    }
+
     StreamsBuilder builder = new StreamsBuilder();
     // RocksDB is native code, whose files outlive a simulated crash.
     builder

@@ -15,6 +15,11 @@ record Task(String name, JsonNode shared) {
     return "verifier-" + name + "-" + shared.get("incarnation").asInt() + "-" + suffix;
   }
 
+  /** Returns whether the servers and the clients have a feature, such as {@code streams_protocol}. */
+  boolean has(String feature) {
+    return shared.get("has_" + feature).asBoolean();
+  }
+
   short replicationFactor() {
     return shared.get("replication_factor").shortValue();
   }

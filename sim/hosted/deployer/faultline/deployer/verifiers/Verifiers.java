@@ -22,6 +22,7 @@ public final class Verifiers {
       Map.of(
           "producer", "ProducerVerifier",
           "group", "GroupVerifier",
+          "consumer", "ConsumerVerifier",
           "transactions", "TransactionVerifier",
           "admin", "AdminVerifier",
           "share-group", "ShareGroupVerifier",

@@ -112,7 +112,9 @@ impl Partition {
             }
         }
 
-        if has_state || contents.part.is_some() {
+        // A verifier or a service may commit offsets in transactions whose states are not followed. They would seem to hang.
+        let is_foreign = partition.topic == Topic::CONSUMER_OFFSETS && !store.has_transactions;
+        if has_state || contents.part.is_some() && !is_foreign {
             let base_sequence = batch.producer.map_or(0, |mark| mark.base_sequence);
             let batch = RecordBatch {
                 base_offset: batch.base_offset,
