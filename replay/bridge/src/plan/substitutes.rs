@@ -1,4 +1,4 @@
-//! The closest fault that real hosts can apply, for each that they cannot. `docs/guides/real-hosts.md` lists them.
+//! The closest fault that real hosts can apply, for each that they cannot. `docs/reference/bridge.md` lists them.
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Process;
