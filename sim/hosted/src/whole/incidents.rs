@@ -29,8 +29,6 @@ const PROGRAMMING_ERRORS: [&str; 13] = [
     "java.util.NoSuchElementException",
     "scala.MatchError",
 ];
-/// The exception for a batch with a wrong checksum. The network damages no bytes, so a client has sent it like that.
-const CORRUPT_BATCH: &str = "org.apache.kafka.common.errors.CorruptRecordException";
 /// The end of the message with which a `ShutdownableThread` logs the exception that ends it. It does not rethrow it.
 const THREAD_ENDS: &str = "Error due to";
 /// Most bytes of a listed message. Some contain a whole request.
@@ -127,14 +125,13 @@ impl Incidents {
         if ends_thread && must_run && is_needed {
             return Outcome::Violation(format!("lost its thread {thread} to {cause}\n{trace}"));
         }
-        let is_mistake = is_programming_error(trace) || class(cause) == CORRUPT_BATCH;
-        if is_mistake && self.listed.insert((class(cause).to_owned(), frame.to_owned())) {
+        if is_programming_error(trace) && self.listed.insert((class(cause).to_owned(), frame.to_owned())) {
             return Outcome::Listed(format!("{cause} ({frame})"));
         }
 
         let message = message.lines().next().unwrap_or_default();
         let words = message.replace(|letter: char| letter.is_ascii_digit(), "");
-        let is_lasting = self.is_calm && must_run && is_needed && !is_mistake;
+        let is_lasting = self.is_calm && must_run && is_needed && !is_programming_error(trace);
         if is_lasting && self.listed.insert((class(cause).to_owned(), words)) {
             let message = &message[..message.floor_char_boundary(MAX_MESSAGE)];
             return Outcome::Listed(format!("\"{message}\" after the recovery phase"));
@@ -269,6 +266,5 @@ mod tests {
         let expected = "java.lang.IllegalStateException: inner (kafka.Y.z(Y.scala:3))";
         assert_eq!(log(1, MISTAKE), Outcome::Listed(expected.to_owned()));
         assert_eq!([log(2, MISTAKE), log(1, TIMEOUT)], [Outcome::Explained, Outcome::Explained]);
-        assert_eq!(log(1, CORRUPT_BATCH), Outcome::Listed(format!("{CORRUPT_BATCH} (no stack)")));
     }
 }

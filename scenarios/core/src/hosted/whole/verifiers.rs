@@ -23,7 +23,9 @@ pub fn has(scenario: &Scenario, verifier: Verifier) -> bool {
 /// Returns the first release line that can run a verifier, if the cluster's servers or clients are older.
 fn lacking(verifier: Verifier, kafka: &Kafka) -> Option<(u32, u32)> {
     let first = match verifier {
-        Verifier::Producer | Verifier::Consumer | Verifier::Group | Verifier::Transactions | Verifier::Admin => return None,
+        Verifier::Producer | Verifier::Consumer | Verifier::Group | Verifier::Transactions | Verifier::Admin => {
+            return None;
+        }
         // `exactly_once_v2`.
         Verifier::Streams => (3, 0),
         // Share groups are on by default from then on.

@@ -3,22 +3,25 @@
 use faultline_invariants::Source;
 use faultline_jvm::{FileChange, Traffic, UnitId};
 use faultline_observer::kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
-use faultline_observer::kafka_protocol::messages::{FetchRequest, TopicName};
+use faultline_observer::kafka_protocol::messages::produce_response::{PartitionProduceResponse, TopicProduceResponse};
+use faultline_observer::kafka_protocol::messages::{FetchRequest, ProduceRequest, ProduceResponse, TopicName};
 use faultline_observer::kafka_protocol::protocol::Encodable;
 use faultline_scenario::Scenario;
-use faultline_types::id::{BrokerId, Topic, ValueId};
+use faultline_types::id::{BrokerId, Group, Topic, ValueId};
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::observation::{QuorumRole, ReplicaRole};
 use faultline_types::ports::KAFKA_PORT;
 
 use super::disk::paths::{LogFile, Stage};
-use super::replicas::Life;
+use super::replicas::{Life, Proposal};
 use super::store::Change;
 use super::*;
 
 const SEGMENT: &str = "data0/topic-0-0/00000000000000000000.log";
 const EPOCHS: &str = "data0/topic-0-0/leader-epoch-checkpoint.tmp";
 const PARTITION: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
+/// A record of `__consumer_offsets` that no invariant reads. Its lengths are zigzag varints.
+const MEMBER_TOMBSTONE: &[u8] = &[16, 0, 0, 0, 4, 0, 5, 1, 0];
 const SCENARIO: &str = "
 topology: {sites: [a], hosts: {k1: {site: a}, c1: {site: a}, app: {site: a}}}
 cluster: {kafka: {mode: kraft, version: 3.9.1, controllers: {101: c1}, brokers: {1: k1}}}
@@ -145,8 +148,7 @@ fn a_group_coordinator_that_is_alone_in_its_isr_may_not_have_committed_its_batch
     cluster.store.apply(Change::Replicas(id, brokers(&[1, 2, 3])), seen);
     cluster.store.apply(Change::State(id, state), seen);
 
-    // The record is the tombstone of a group's metadata.
-    let bytes = batch_of(0, 0, &[16, 0, 0, 0, 4, 0, 2, 1, 0]);
+    let bytes = batch_of(0, 0, MEMBER_TOMBSTONE);
     let (partition, store) = cluster.with_store(id);
     let file = ("data0", LogFile::Segment(0, Stage::Live));
     partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
@@ -163,12 +165,61 @@ fn a_transaction_in_the_offsets_topic_is_reported_only_if_the_states_of_transact
 
         // The attributes mark the batch as transactional, and its producer has id, epoch and sequence 0.
         let header = [&[0, 0x10][..], &[0; 34]].concat();
-        let bytes = batch_with(&header, 0, 0, &[16, 0, 0, 0, 4, 0, 2, 1, 0]);
+        let bytes = batch_with(&header, 0, 0, MEMBER_TOMBSTONE);
         let (partition, store) = cluster.with_store(TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 0 });
         let file = ("data0", LogFile::Segment(0, Stage::Live));
         partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
         let last = seen.sightings.last().map(|sighting| &sighting.what);
         assert_eq!(matches!(last, Some(Observation::Append { .. })), !has_transactions, "{last:?}");
+    }
+}
+
+#[test]
+fn the_tombstone_of_a_group_deletes_it() {
+    let mut broker = Broker::unfenced();
+    let (cluster, seen) = broker.tap.cluster(&broker.process);
+    let (partition, store) = cluster.with_store(TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 0 });
+    let file = ("data0", LogFile::Segment(0, Stage::Live));
+    let bytes = batch_of(0, 0, &[22, 0, 0, 0, 10, 0, 2, 0, 1, b'g', 1, 0]);
+    partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
+    let deleted = Observation::GroupDeleted { group: Group("g".into()) };
+    assert_eq!(seen.sightings.last().map(|sighting| &sighting.what), Some(&deleted));
+}
+
+#[test]
+fn a_proposal_is_compared_with_the_state_of_its_own_leader_epoch() {
+    let mut broker = Broker::unfenced();
+    broker.file(EPOCHS, epochs(0, 0));
+    let (cluster, seen) = broker.tap.cluster(&broker.process);
+    cluster.store.apply(Change::Replicas(PARTITION, brokers(&[1, 2, 3])), seen);
+    for (leader_epoch, isr) in [(0, brokers(&[1, 2])), (1, brokers(&[2]))] {
+        let state = LeaderAndIsr { leader: Some(isr[0]), leader_epoch, isr, partition_epoch: 5, recovering: false };
+        cluster.store.apply(Change::State(PARTITION, state), seen);
+    }
+
+    seen.sightings.clear();
+    let (partition, store) = cluster.with_store(PARTITION);
+    let shrink = Proposal { leader_epoch: 0, partition_epoch: 5, isr: brokers(&[1]) };
+    partition.on_proposal(broker.process.id, shrink, store, seen);
+    let change = Observation::IsrChange { partition: PARTITION, leader_epoch: 0, isr: brokers(&[1]) };
+    assert_eq!(Vec::from_iter(seen.sightings.iter().map(|sighting| &sighting.what)), [&change]);
+}
+
+#[test]
+fn a_batch_that_a_broker_calls_corrupt_breaks_a_guarantee_in_any_topic() {
+    for (error_code, is_violation) in [(6, false), (2, true)] {
+        let mut body = Vec::new();
+        ProduceRequest::default().with_acks(-1).encode(&mut body, 8).unwrap();
+        let answer = PartitionProduceResponse::default().with_error_code(error_code);
+        let topic = TopicProduceResponse::default().with_partition_responses(vec![answer]);
+        let mut response = 9_i32.to_be_bytes().to_vec();
+        ProduceResponse::default().with_responses(vec![topic]).encode(&mut response, 8).unwrap();
+        let frame = [&(response.len() as u32).to_be_bytes()[..], &response].concat();
+
+        let mut broker = Broker::unfenced();
+        broker.traffic([Traffic::Accepted(KAFKA_PORT, UnitId(0)), Traffic::Received(request(0, 8, &body))]);
+        let seen = broker.handle(Event::Io(Io::Socket { socket: 1, traffic: Traffic::Sent(frame.into()) }));
+        assert_eq!(matches!(seen[..], [Observation::Guest { .. }]), is_violation, "{seen:?}");
     }
 }
 

@@ -120,7 +120,7 @@ record AdminCalls(Admin client, String name, Map<Integer, List<String>> logDirs)
     return Chance.oneIn(4) ? Optional.empty() : Optional.of(target);
   }
 
-  /** Calls a method that Kafka 2.8 lacks, and then a method of its result. Older ones do nothing. */
+  /** Calls a method and then one of its result, unless the release lacks the first. */
   private Future<?> newer(String call, String future, Object... arguments)
       throws ReflectiveOperationException {
     for (Method method : Admin.class.getMethods()) {

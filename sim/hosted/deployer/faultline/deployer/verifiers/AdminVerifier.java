@@ -19,7 +19,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 
 /**
- * Two threads share an admin client. They create and delete topics, and make the {@link AdminCalls}.
+ * Two threads share an admin client. They create and delete topics, and make {@link AdminCalls}.
  * Each call ends within its timeout, and a topic that was created exists until it is deleted.
  */
 final class AdminVerifier extends Verifier {

@@ -81,7 +81,7 @@ final class GroupVerifier extends Verifier {
 
     Member(boolean isModern, String assignor) {
       String group = task.unique("group");
-      int backoffMs = Chance.of(10, 100);
+      int backoffMs = Chance.between(5, 100);
       consumer =
           isModern
               ? consumer("group.id", group, "group.protocol", "consumer")
@@ -89,7 +89,7 @@ final class GroupVerifier extends Verifier {
                   "group.id", group,
                   "retry.backoff.ms", backoffMs,
                   "session.timeout.ms", 10_000,
-                  "heartbeat.interval.ms", Chance.between(200, 3_000),
+                  "heartbeat.interval.ms", Chance.between(100, 1_000),
                   "partition.assignment.strategy",
                       "org.apache.kafka.clients.consumer." + assignor + "Assignor");
     }

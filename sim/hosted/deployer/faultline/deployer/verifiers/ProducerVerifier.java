@@ -15,7 +15,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.CorruptRecordException;
 
 /**
  * Two threads share a producer, and write to two topics with small segments. A record must arrive
@@ -25,8 +24,11 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 final class ProducerVerifier extends Verifier {
   private static final int PARTITIONS = 2;
 
-  /** The bytes of all values after which bursts are small. Each byte costs time and memory. */
-  private static final long MAX_BYTES = 16 << 20;
+  /** The acknowledged bytes after which values are small. Each byte costs time and memory. */
+  private static final long MAX_BYTES = 24 << 20;
+
+  /** The time after which a burst without an acknowledgement is followed by another. */
+  private static final long BURST_MS = 120;
 
   private final List<TopicPartition> partitions = new ArrayList<>();
   private final AtomicLong ids = new AtomicLong();
@@ -62,24 +64,25 @@ final class ProducerVerifier extends Verifier {
   private void write() throws Exception {
     // Only a burst of large records fills the sockets, so that a request is sent in several parts.
     boolean isBulk = Chance.oneIn(2);
-    int batchBytes = isBulk ? Chance.between(100_000, 500_000) : Chance.between(100, 100_000);
+    int batchBytes = isBulk ? Chance.between(300_000, 700_000) : Chance.between(100, 100_000);
     int lingerMs = Chance.of(0, 5, 100);
-    int requestMs = Chance.between(500, 10_000);
+    // A batch is in flight only briefly, so it takes short timeouts to expire one there.
+    int requestMs = Chance.between(isBulk ? 150 : 500, isBulk ? 1_000 : 10_000);
     KafkaProducer<String, String> producer =
         producer(
             "enable.idempotence", Chance.of(true, false),
-            "compression.type", Chance.of("none", "none", "gzip"),
+            "compression.type", isBulk ? "none" : Chance.of("none", "gzip"),
             "batch.size", batchBytes,
             "linger.ms", lingerMs,
-            "buffer.memory", Chance.of(8 * batchBytes + 100_000, 32 << 20),
-            "send.buffer.bytes", Chance.of(1024, 131_072),
+            "buffer.memory", Chance.between(2, isBulk ? 5 : 100) * batchBytes + 10_000,
+            "send.buffer.bytes", Chance.between(1024, 131_072),
             "max.in.flight.requests.per.connection", Chance.of(1, 5),
-            "max.block.ms", Chance.between(100, 5_000),
+            "max.block.ms", Chance.between(500, 5_000),
             "retry.backoff.ms", Chance.of(10, 100),
             "request.timeout.ms", requestMs,
-            "delivery.timeout.ms", requestMs + lingerMs + Chance.between(1, 10_000));
+            "delivery.timeout.ms", requestMs + lingerMs + Chance.between(1, requestMs));
 
-    int valueBytes = batchBytes / Chance.between(2, isBulk ? 6 : 100);
+    int valueBytes = batchBytes / Chance.between(4, isBulk ? 6 : 100);
     Thread second = Verifiers.spawn(task.unique("second"), () -> send(producer, valueBytes));
     send(producer, valueBytes);
     second.join();
@@ -89,10 +92,15 @@ final class ProducerVerifier extends Verifier {
   private void send(KafkaProducer<String, String> producer, int valueBytes) throws Exception {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     while (isBusy()) {
-      int burst = Chance.between(1, 12);
-      int length = bytes.get() < MAX_BYTES ? valueBytes : 10;
-      for (int i = 0; i < burst; i++) {
-        attempt("send", () -> sent.add(sendOne(producer, length)));
+      // An application keeps sending through an outage, and then waits for the producer's memory.
+      TopicPartition to = Chance.among(partitions);
+      AtomicBoolean isAcknowledged = new AtomicBoolean();
+      while (isBusy() && !isAcknowledged.get()) {
+        int length = bytes.get() < MAX_BYTES ? valueBytes : 10;
+        for (int i = Chance.between(3, 9); i > 0; i--) {
+          attempt("send", () -> sent.add(sendOne(producer, to, length, isAcknowledged)));
+        }
+        Thread.sleep(BURST_MS);
       }
       if (Chance.oneIn(30) && attempt("flush", producer::flush)) {
         if (!sent.stream().allMatch(Future::isDone)) {
@@ -100,14 +108,16 @@ final class ProducerVerifier extends Verifier {
         }
         sent.clear();
       }
-      Thread.sleep(Chance.between(100, 2_000));
+      Thread.sleep(Chance.between(300, 4_000));
     }
   }
 
-  private Future<RecordMetadata> sendOne(KafkaProducer<String, String> producer, int length) {
-    TopicPartition to = Chance.among(partitions);
+  private Future<RecordMetadata> sendOne(
+      KafkaProducer<String, String> producer,
+      TopicPartition to,
+      int length,
+      AtomicBoolean isAcknowledged) {
     long id = ids.incrementAndGet();
-    bytes.addAndGet(length);
     AtomicBoolean wasCalled = new AtomicBoolean();
     return producer.send(
         new ProducerRecord<>(to.topic(), to.partition(), to + " " + id, value(id, length)),
@@ -115,18 +125,15 @@ final class ProducerVerifier extends Verifier {
           if (wasCalled.getAndSet(true)) {
             report("the callback of a send was called twice", error, false);
           } else if (error != null) {
-            onSendError(error);
-          } else if (metadata.hasOffset()) {
-            onPosition(to, metadata.offset(), id);
+            onError("a send", error);
+          } else {
+            isAcknowledged.set(true);
+            bytes.addAndGet(length);
+            if (metadata.hasOffset()) {
+              onPosition(to, metadata.offset(), id);
+            }
           }
         });
-  }
-
-  private void onSendError(Exception error) {
-    if (error instanceof CorruptRecordException) {
-      report("a broker refused a batch as corrupt", error, false);
-    }
-    onError("a send", error);
   }
 
   private static String value(long id, int length) {

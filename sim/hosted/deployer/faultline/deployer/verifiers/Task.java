@@ -15,7 +15,7 @@ record Task(String name, JsonNode shared) {
     return "verifier-" + name + "-" + shared.get("incarnation").asInt() + "-" + suffix;
   }
 
-  /** Returns whether the servers and the clients have a feature, such as {@code streams_protocol}. */
+  /** Returns whether servers and clients have a feature, such as {@code streams_protocol}. */
   boolean has(String feature) {
     return shared.get("has_" + feature).asBoolean();
   }

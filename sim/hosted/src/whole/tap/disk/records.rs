@@ -21,13 +21,18 @@ const RUN_START_MS: i64 = 1_767_225_600_000;
 /// The upper bits of the ids that stand for the coordinators' records. No producer has them.
 const COORDINATOR_IDS: u64 = ValueId::marker(0).0 - (1 << ValueId::PRODUCER_SHIFT);
 
+/// The last version of a key in `__consumer_offsets` that names an offset. The later ones are about groups.
+const LAST_OFFSET_KEY: i16 = 1;
+/// The versions of `GroupMetadataKey` and `ConsumerGroupMetadataKey`.
+const GROUP_KEYS: [i16; 2] = [2, 3];
+
 /// The decoded records of a batch.
 #[derive(Debug, Default)]
 pub(in crate::whole::tap) struct Contents {
     /// The offset, the id and the key of each record.
     pub(in crate::whole::tap) records: Vec<(u64, ValueId, Key)>,
     pub(in crate::whole::tap) part: Option<TxnPart>,
-    /// The committed offsets, their tombstones and the states of transactions.
+    /// The committed offsets, the tombstones of offsets and groups, and the states of transactions.
     pub(in crate::whole::tap) coordinated: Vec<CoordinatorRecord>,
 }
 
@@ -35,6 +40,7 @@ impl Contents {
     /// Decodes a batch of a topic; `None` if it has an unknown format.
     pub(in crate::whole::tap) fn of(batch: &LogBatch<'_>, topic: Topic) -> Option<Self> {
         let mut contents = Self { part: batch.transaction.map(|_| TxnPart::Data), ..Self::default() };
+        let mut has_group_state = false;
         contents.records = batch.map_with_offsets(|offset, fields| {
             // The checksum would do, but compaction changes it.
             let digest = || Fingerprint::of(&(offset, batch.leader_epoch, fields)) % (1 << ValueId::PRODUCER_SHIFT);
@@ -44,6 +50,10 @@ impl Contents {
                 return Some((offset, ValueId::marker(digest()), Key::UNIQUE));
             }
             match topic {
+                Topic::CONSUMER_OFFSETS if Fields::new(key, false).short()? > LAST_OFFSET_KEY => {
+                    has_group_state |= !value.is_empty();
+                    group_tombstone(key, value, &mut contents.coordinated)?;
+                }
                 Topic::CONSUMER_OFFSETS => committed_offset(key, value, &mut contents.coordinated)?,
                 Topic::TRANSACTION_STATE => transaction_state(key, value, &mut contents.coordinated)?,
                 _ => {
@@ -55,6 +65,11 @@ impl Contents {
             }
             Some((offset, ValueId(COORDINATOR_IDS | digest()), Key::UNIQUE))
         })?;
+
+        // A group that changes its protocol lives on, and its new records are in the batch of its tombstone.
+        if has_group_state {
+            contents.coordinated.retain(|record| !matches!(record, CoordinatorRecord::GroupTombstone(_)));
+        }
         Some(contents)
     }
 }
@@ -73,12 +88,19 @@ fn marker(key: &[u8], value: &[u8]) -> Option<TxnPart> {
     Some(TxnPart::Marker { outcome, coordinator_epoch: Fields::new(value.get(2..)?, false).int()? })
 }
 
-/// Adds a record of `__consumer_offsets` if it is an offset in one of the run's topics.
+/// Adds a record about a group if it deletes the group's metadata.
+fn group_tombstone(key: &[u8], value: &[u8], out: &mut Vec<CoordinatorRecord>) -> Option<()> {
+    let mut key = Fields::new(key, false);
+    if GROUP_KEYS.contains(&key.short()?) && value.is_empty() {
+        out.push(CoordinatorRecord::GroupTombstone(Group(key.string()?.into())));
+    }
+    Some(())
+}
+
+/// Adds a record about an offset if that is in one of the run's topics.
 fn committed_offset(key: &[u8], value: &[u8], out: &mut Vec<CoordinatorRecord>) -> Option<()> {
     let mut key = Fields::new(key, false);
-    if key.short()? > 1 {
-        return Some(());
-    }
+    key.short()?;
     let group = Group(key.string()?.into());
     let Some(topic) = Topic::parse(key.string()?) else { return Some(()) };
     let partition = TopicPartition { topic, partition: key.int()?.try_into().ok()? };

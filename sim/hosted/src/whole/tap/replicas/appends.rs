@@ -108,6 +108,10 @@ impl Partition {
                     let expired = ExpiredOffsets { group, state, subscribed: Vec::new(), offsets, retention };
                     seen.observe(process, Observation::OffsetsExpired { expired: Box::new(expired) });
                 }
+                // The deletion of any topic also removes the empty groups that have no offsets.
+                CoordinatorRecord::GroupTombstone(group) => {
+                    seen.observe(process, Observation::GroupDeleted { group: group.clone() });
+                }
                 _ => {}
             }
         }

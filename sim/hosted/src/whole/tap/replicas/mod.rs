@@ -342,7 +342,9 @@ impl Partition {
     /// Handles a leader's request to change the ISR.
     pub(super) fn on_proposal(&mut self, process: ProcessId, proposal: Proposal, store: &Store, seen: &mut Seen) {
         let stored = store.partition(self.id);
-        let base = stored.and_then(|it| it.find(|state| state.partition_epoch == proposal.partition_epoch));
+        // After the rollback of a migration, ZooKeeper may use a partition epoch again (`znode-version-behind`).
+        let epochs = (proposal.leader_epoch, proposal.partition_epoch);
+        let base = stored.and_then(|it| it.find(|state| (state.leader_epoch, state.partition_epoch) == epochs));
         if let Some((replica, base)) = self.of(process).zip(base) {
             replica.on_proposal(proposal, &base.isr, seen);
         }

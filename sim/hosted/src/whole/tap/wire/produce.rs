@@ -4,10 +4,13 @@ use std::collections::BTreeMap;
 
 use faultline_gateway::codec::reader::Reader;
 use faultline_observer::kafka_protocol::messages::{ProduceRequest, ProduceResponse};
+use faultline_types::guest::{Detail, Report};
 use faultline_types::id::{ProducerId, TopicPartition};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::hosted::GUARANTEE;
 use faultline_types::kafka::transaction::TransactionalId;
 use faultline_types::kafka::transaction::events::StateCause;
+use faultline_types::observation::Observation;
 
 use super::kafka::{End, Message, Request};
 use crate::whole::tap::fields::Uuid;
@@ -16,6 +19,8 @@ use crate::whole::tap::seen::Tick;
 
 /// The position of the number of records in a batch.
 const RECORD_COUNT_AT: usize = 57;
+/// The error code for a batch whose checksum is wrong.
+const CORRUPT_MESSAGE: i16 = 2;
 
 impl End<'_> {
     pub(super) fn on_produce(&self, message: &Message) -> Option<Request> {
@@ -45,6 +50,12 @@ impl End<'_> {
         message: &Message,
     ) -> Option<()> {
         for topic in &message.decode::<ProduceResponse>()?.responses {
+            // The network damages no bytes. The client would retry without telling its application, or has given up.
+            if topic.partition_responses.iter().any(|answer| answer.error_code == CORRUPT_MESSAGE) {
+                let detail = Detail("refused a client's batch as corrupt".into());
+                let report = Box::new(Report::Violation { name: GUARANTEE.into(), detail });
+                self.seen.observe(self.server.process, Observation::Guest { report });
+            }
             for answer in topic.partition_responses.iter().filter(|answer| answer.error_code == 0) {
                 if let Some(id) = self.cluster.named(&topic.name, topic.topic_id.as_bytes(), answer.index)
                     && let Some((base_offset, count)) = u64::try_from(answer.base_offset).ok().zip(counts.get(&id))

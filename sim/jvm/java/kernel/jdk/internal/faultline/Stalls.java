@@ -26,13 +26,16 @@ public final class Stalls {
   private static final int PAUSE_FACTOR = 8;
 
   /** The same for each place at which the pool has stalled, so that new places get their turn. */
-  private static final int PAUSE_PER_PLACE = 4;
+  private static final int PAUSE_PER_PLACE = 2;
 
   /** The time from the start of a stall to the pool's next one, in multiples of that stall. */
   private static final int REST_FACTOR = 4;
 
-  /** A stall is the longest one, halved up to this many times. */
-  private static final int HALVINGS = 8;
+  /**
+   * A stall is the longest one, halved up to this many times. Computation takes no time, so all
+   * stalls below a round trip have much the same effect, and few need to be that short.
+   */
+  private static final int HALVINGS = 4;
 
   /** The most methods of a rule whose stalls are reported with their stacks. */
   private static final int FEW_METHODS = 8;
