@@ -145,6 +145,12 @@ pub struct Code {
     /// The further releases of whole Kafka, for upgrades and for clients.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     other_releases: Vec<String>,
+    /// The release of the clients, unless it is that of the servers.
+    #[serde(skip)]
+    client_release: Option<String>,
+    /// The names of the verifiers.
+    #[serde(skip)]
+    verifiers: Vec<&'static str>,
     /// The programs of whole Kafka that ran.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     programs: Vec<&'static str>,
@@ -167,6 +173,8 @@ impl Code {
             replication: code.replication,
             whole: code.whole.is_some(),
             other_releases: whole::upgrades::other_releases(scenario),
+            client_release: code.whole.as_ref().and_then(|whole| whole.client_release.clone()),
+            verifiers: code.whole.iter().flat_map(|whole| &whole.verifiers).map(|it| it.word()).collect(),
             programs: Vec::new(),
             changed: Vec::new(),
             not_checked: Vec::new(),
@@ -203,10 +211,17 @@ impl Code {
 
     fn lines_of_whole(&self) -> Vec<String> {
         let releases = Vec::from_iter([&self.version].into_iter().chain(&self.other_releases).map(String::as_str));
-        vec![
-            format!("Whole Kafka {} ran on JDK 25: {}.", releases.join(" and "), self.programs.join(", ")),
-            format!("Changed: {}.", self.changed.join("; ")),
-        ]
+        let mut first = format!("Whole Kafka {} ran on JDK 25: {}.", releases.join(" and "), self.programs.join(", "));
+        if let Some(release) = &self.client_release {
+            first += &format!(" The clients were those of {release}.");
+        }
+
+        let mut lines = vec![first];
+        if !self.verifiers.is_empty() {
+            lines.push(format!("Verifiers: {}.", self.verifiers.join(", ")));
+        }
+        lines.push(format!("Changed: {}.", self.changed.join("; ")));
+        lines
     }
 
     fn lines_of_adapters(&self) -> Vec<String> {

@@ -1,5 +1,6 @@
 //! Histories of transactions. One partition holds the records, the markers and the coordinator's states.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use faultline_types::fingerprint::IfSet;
@@ -44,9 +45,15 @@ impl Log {
 
     fn append(&mut self, part: Option<TxnPart>, content: Option<CoordinatorRecord>) -> &mut Self {
         let base_offset = self.end;
-        self.log(part, content);
-        (1..=3).for_each(|broker| self.history.append(broker, base_offset, 0, &[base_offset]));
-        self.history.high_watermark(&[1, 2, 3], 0, self.end);
+        self.log(part, content).commit(base_offset..base_offset + 1)
+    }
+
+    /// Replicates logged batches, and commits them with one step of the high watermark.
+    fn commit(&mut self, offsets: Range<u64>) -> &mut Self {
+        for offset in offsets.clone() {
+            (1..=3).for_each(|broker| self.history.append(broker, offset, 0, &[offset]));
+        }
+        self.history.high_watermark(&[1, 2, 3], 0, offsets.end);
         self
     }
 
@@ -73,6 +80,11 @@ impl Log {
     }
 
     fn state(&mut self, state: TxnState) -> &mut Self {
+        let offset = self.end;
+        self.log_state(state).commit(offset..offset + 1)
+    }
+
+    fn log_state(&mut self, state: TxnState) -> &mut Self {
         let record = TxnRecord {
             id: TransactionalId("id".into()),
             producer: self.producer,
@@ -84,7 +96,7 @@ impl Log {
             started: Instant::ZERO,
             is_bumped: false,
         };
-        self.append(None, Some(CoordinatorRecord::Transaction(Arc::new(record))))
+        self.log(None, Some(CoordinatorRecord::Transaction(Arc::new(record))))
     }
 
     fn epoch(&mut self, epoch: u16) -> &mut Self {
@@ -182,6 +194,11 @@ const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::NoOrphan,
         |log| log.begin().send().state(Prepare(Abort)).state(Complete(Abort)),
         |log| log.begin().send().decide(Abort),
+    ),
+    (
+        Invariant::NoOrphan,
+        |log| log.begin().send().log_state(Ongoing).log_state(Complete(Abort)).commit(2..4),
+        |log| log.begin().send().log_state(Complete(Abort)).log_state(Ongoing).commit(2..4),
     ),
     (
         Invariant::DecisionStable,

@@ -264,12 +264,17 @@ impl TxnInvariants {
 
     /// Handles the growth of a partition's committed log from offset `from` on.
     pub(super) fn on_commit(&mut self, partition: usize, from: u64, views: Views<'_>, check_log: &mut CheckLog) {
-        for batch in self.ledger.take_committed(partition, from, views) {
+        let mut batches = self.ledger.take_committed(partition, from, views).into_iter();
+        while let Some(batch) = batches.next() {
             for record in states_in(&batch) {
                 self.ledger.set_state(record);
                 let findings = findings!(self, views, check_log);
                 self.decision_stable.on_state(record, findings);
-                no_orphan::check(record.producer.id, &self.history, findings);
+                // Whole Kafka may show the commit of several states at once, and after the records that the last allowed.
+                let mut later = batches.as_slice().iter().flat_map(|batch| states_in(batch));
+                if !later.any(|state| state.producer.id == record.producer.id) {
+                    no_orphan::check(record.producer.id, &self.history, findings);
+                }
                 // Two instances that were given the same epoch both follow the bump at the end of a transaction.
                 if !self.losses.is_empty()
                     && (record.state == TxnState::Empty || self.processes_of(&record.id).count() < 2)

@@ -18,7 +18,7 @@ const FIRST_WITH_KRAFT: (u32, u32) = (3, 3);
 /// The first release line whose migration to KRaft was ready for production.
 const FIRST_WITH_MIGRATION: (u32, u32) = (3, 6);
 /// The first release line without ZooKeeper.
-const FIRST_WITHOUT_ZOOKEEPER: (u32, u32) = (4, 0);
+pub(super) const FIRST_WITHOUT_ZOOKEEPER: (u32, u32) = (4, 0);
 
 /// The lowest limit on a server's connections that leaves room for the probes.
 const MIN_CONNECTIONS: u32 = 10;

@@ -158,6 +158,13 @@ fn a_step_installs_the_given_release_of_its_version_or_else_asks_for_that() {
 }
 
 #[test]
+fn an_upgrade_from_zookeeper_mode_to_kafka_4_points_to_the_migration() {
+    let scenario = with_releases(Scenario::library("stretch-cluster").unwrap(), "3.9.1", &["4.4.0"]);
+    let message = check_own(&scenario).unwrap_err();
+    assert!(message.contains("the upgrade to Kafka 4.4.0") && message.contains("--profile migration"), "{message}");
+}
+
+#[test]
 fn with_a_second_release_every_seed_upgrades_and_some_roll_back() {
     for (name, first, second) in [("three-zones", "3.9.1", "4.4.0"), ("stretch-cluster", "2.8.2", "3.9.1")] {
         let base = with_releases(Scenario::library(name).unwrap(), first, &[second]);

@@ -2,9 +2,9 @@
 //!
 //! A step names a modelled version, like a cluster. It installs the release whose nearest modelled version that is.
 
-use super::limits::of_mode;
+use super::edit;
+use super::limits::{FIRST_WITHOUT_ZOOKEEPER, of_mode};
 use super::release::{line, modelled_version};
-use super::{OTHER_RELEASES_KEY, edit};
 use crate::Scenario;
 use crate::cluster::Kafka;
 use crate::extras::whole_kafka;
@@ -75,7 +75,7 @@ pub(super) fn problems(kafka: &Kafka) -> Vec<String> {
         let first = release_for(kafka, &version).filter(|first| first != release);
         let same = first.map(|first| format!("it and {first} both count as {version} in a step; use only one of them"));
         let reason = of_upgrade(kafka, release).or(same);
-        found.extend(reason.map(|reason| format!("Kafka {release} in `{OTHER_RELEASES_KEY}`: {reason}")));
+        found.extend(reason.map(|reason| format!("the upgrade to Kafka {release}: {reason}")));
     }
     found
 }
@@ -100,6 +100,11 @@ fn of_upgrade(kafka: &Kafka, release: &str) -> Option<String> {
         return Some(format!(
             "it cannot read storage that {first} has formatted; give the older release to `--kafka-jars` first"
         ));
+    }
+    if !kafka.is_kraft() && line(release) >= Some(FIRST_WITHOUT_ZOOKEEPER) {
+        let reason = "Kafka 4 has no ZooKeeper mode, so the cluster must migrate to KRaft first; test that on 3.9 alone \
+                      with `fuzz --profile migration`, and the upgrade on a KRaft cluster";
+        return Some(reason.to_owned());
     }
     of_mode(kafka, release)
 }

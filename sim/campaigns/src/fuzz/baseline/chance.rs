@@ -7,6 +7,9 @@ const LEVEL: f64 = 0.002;
 /// The level from which a difference is worth more seeds.
 const HINT_LEVEL: f64 = 0.02;
 
+/// The fewest cases with which the sign test can reach [`LEVEL`].
+pub(in crate::fuzz) const MIN_CASES: u64 = 9;
+
 /// The sign test: returns whether `worse` cases against `better` ones are too many for two equal builds.
 pub(super) fn is_lopsided(worse: u64, better: u64) -> bool {
     sign_test(worse, better, LEVEL)
@@ -39,7 +42,7 @@ fn ln_choose(all: u64, chosen: u64) -> f64 {
 #[test]
 fn the_tests_turn_at_the_tabulated_values() {
     // The p-values are 0.00195 and 0.0039, 0.0017 and 0.0032, and about 0.0009 and 0.006.
-    for (significant, not) in [((9, 0), (8, 0)), ((12, 1), (11, 1)), ((550, 450), (540, 460))] {
+    for (significant, not) in [((MIN_CASES, 0), (MIN_CASES - 1, 0)), ((12, 1), (11, 1)), ((550, 450), (540, 460))] {
         assert!(is_lopsided(significant.0, significant.1) && !is_lopsided(not.0, not.1), "{significant:?}");
     }
     assert!(!is_lopsided(0, 0) && !is_lopsided(0, 20));

@@ -2,7 +2,7 @@
 //!
 //! `pair` runs each case on both builds, and [`verdict`] decides which differences are beyond `chance`.
 
-mod chance;
+pub(super) mod chance;
 pub(super) mod pair;
 pub mod verdict;
 

@@ -24,6 +24,7 @@ use serde_json::{Value, json};
 
 use super::Covered;
 use super::ending::{CANNOT_JUDGE, Ending};
+use crate::fuzz::baseline::chance::MIN_CASES;
 use crate::fuzz::baseline::verdict::Comparison;
 use crate::fuzz::case::NOT_REPRODUCIBLE;
 use crate::fuzz::findings::Group;
@@ -190,8 +191,12 @@ impl<'a> Impacts<'a> {
                 "PASS  No invariant was violated in {all}. Impact on clients was not measured; `--deny degraded` does that."
             );
         };
-        if self.comparison.is_some() && self.is_green() {
-            return format!("PASS  In {all}, nothing is worse than on the baseline by more than chance.");
+        if let Some(comparison) = self.comparison.filter(|_| self.is_green()) {
+            let mut text = format!("PASS  In {all}, nothing is worse than on the baseline by more than chance.");
+            if comparison.compared < MIN_CASES {
+                text += &format!(" A slowdown or a new logged error cannot show in fewer than {MIN_CASES} schedules.");
+            }
+            return text;
         }
         if self.is_green() {
             return self.green_headline(&all);

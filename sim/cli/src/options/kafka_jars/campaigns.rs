@@ -1,6 +1,6 @@
 //! The jars of a campaign: its baseline, and the check that its shards and pods have the same ones.
 
-use std::path::PathBuf;
+use std::path::{self, PathBuf};
 
 use clap::{Arg, ArgAction};
 use faultline_campaigns::fuzz::baseline::Baseline;
@@ -67,17 +67,35 @@ impl KafkaJars {
         }
         let stored = Baseline::of(spec);
         if stored != self.baseline(&base)? {
-            let own =
-                stored.map_or(format!("`{NONE}`"), |baseline| format!("other jars, of Kafka {}", baseline.release));
-            return Err(Failure::Input(format!("--baseline: the baseline of the shards is {own}")));
+            let (own, value) = match stored {
+                Some(Baseline { release, .. }) => (format!("a build of Kafka {release}"), release),
+                None => (format!("`{NONE}`"), NONE.to_owned()),
+            };
+            return Err(Failure::Input(format!(
+                "--baseline: the baseline of the shards is {own}; give the jars that they had, as in `--baseline {value}`"
+            )));
         }
         self.start(&base, &Schedule::default(), jobs)
     }
 
     /// Returns the flags with which a pod finds the same jars.
     pub(crate) fn flags_for_pods(&self) -> Vec<String> {
-        let mut all = Vec::from_iter(flags().into_iter().map(str::to_owned));
-        all.extend(self.baseline.iter().map(|value| format!("--baseline={value}")));
+        let mut all = Vec::from_iter(flags().into_iter().map(for_pods));
+        all.extend(self.baseline.iter().map(|value| format!("--baseline={}", for_pods(value))));
         all
     }
+}
+
+/// Makes a word absolute if it is a path, since a pod has another working directory.
+fn for_pods(word: &str) -> String {
+    match path::absolute(word) {
+        Ok(path) if word != NONE && path.exists() => path.display().to_string(),
+        _ => word.to_owned(),
+    }
+}
+
+#[test]
+fn a_pod_gets_absolute_paths_and_unchanged_releases() {
+    assert_eq!(for_pods("src"), std::env::current_dir().unwrap().join("src").display().to_string());
+    assert_eq!([for_pods("3.9.1"), for_pods(FLAG)], ["3.9.1", FLAG]);
 }
