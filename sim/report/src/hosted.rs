@@ -218,7 +218,10 @@ impl Code {
 
         let mut lines = vec![first];
         if !self.verifiers.is_empty() {
-            lines.push(format!("Verifiers: {}.", self.verifiers.join(", ")));
+            lines.push(format!(
+                "Verifiers: {}. The profile `wide` picks up to three for a schedule.",
+                self.verifiers.join(", ")
+            ));
         }
         lines.push(format!("Changed: {}.", self.changed.join("; ")));
         lines

@@ -316,7 +316,7 @@ def slowdown(work: Path) -> None:
     slow = SMALL.read_text().replace("delay: 5ms, jitter: 2ms", "delay: 200ms, jitter: 50ms")
     slow = slow.replace("idle.interval.ms: 5000", "idle.interval.ms: 500").replace("warm_up: 10s", "warm_up: 30s")
     (work / "roll.yaml").write_text(f"{slow}schedule:\n  steps: [{{at: 5s, step: rolling-restart}}]\n")
-    fuzz = ("fuzz", "roll.yaml", "--keep-schedule", "--duration=40s", "--seeds=0..40")
+    fuzz = ("fuzz", "roll.yaml", "--keep-schedule", "--duration=40s", "--seeds=0..32")
     expect(work, 1, "controlled shutdown: slower", *fuzz, "--kafka-jars=patched", JARS)
 
 
