@@ -125,6 +125,17 @@ impl Log {
         self.append(Some(TxnPart::Marker { outcome, coordinator_epoch: 0 }), None)
     }
 
+    /// Commits a commit marker, and only then the states, which were logged before that.
+    fn marker_before(&mut self, states: &[TxnState]) -> &mut Self {
+        let marker = self.end;
+        self.log(Some(TxnPart::Marker { outcome: Commit, coordinator_epoch: 0 }), None);
+        for state in states {
+            self.log_state(*state);
+        }
+        let end = self.end;
+        self.commit(marker..marker + 1).commit(marker + 1..end)
+    }
+
     /// Ends the transaction at the brokers.
     fn decide(&mut self, outcome: transaction::Outcome) -> &mut Self {
         self.state(Prepare(outcome)).marker(outcome).state(Complete(outcome))
@@ -204,6 +215,18 @@ const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::DecisionStable,
         |log| log.begin().send().marker(Commit).decide(Abort),
         |log| log.begin().send().marker(Commit).decide(Commit),
+    ),
+    // The marker's own decision is in the log, but the last state that is known to be committed is an earlier decision.
+    (
+        Invariant::DecisionStable,
+        |log| log.begin().state(Prepare(Abort)).send().marker_before(&[Complete(Abort), Ongoing, Prepare(Abort)]),
+        |log| log.begin().state(Prepare(Abort)).send().marker_before(&[Complete(Abort), Ongoing, Prepare(Commit)]),
+    ),
+    // A deposed coordinator's decision excuses nothing.
+    (
+        Invariant::DecisionStable,
+        |log| log.begin().state(Prepare(Abort)).send().marker_before(&[Prepare(Commit)]),
+        |log| log.begin().state(Prepare(Commit)).send().marker_before(&[Complete(Commit)]),
     ),
     (
         Invariant::TxnFence,

@@ -13,9 +13,16 @@ use crate::check_log::Invariant;
 
 pub(crate) const SOURCE: &str = "own; two-phase commit";
 
-/// The markers that ended records while the committed state of their id was still Ongoing.
+/// The markers that ended records before their decision was known to be committed.
 #[derive(Clone, Debug, Default)]
-pub(super) struct DecisionStable(ChunkedMap<ProducerId, Marker>);
+pub(super) struct DecisionStable(ChunkedMap<ProducerId, Early>);
+
+#[derive(Clone, Copy, Debug)]
+struct Early {
+    marker: Marker,
+    /// Whether the completion of the previous transaction is still to come, before the marker's decision.
+    follows_completion: bool,
+}
 
 /// A marker that ends records.
 #[derive(Clone, Copy, Debug)]
@@ -30,19 +37,29 @@ pub(super) struct Marker {
 impl DecisionStable {
     /// Handles a marker that ends records.
     pub(super) fn on_marker(&mut self, producer: ProducerId, marker: Marker, findings: &mut Findings<'_, '_>) {
-        match findings.ledger.state(producer) {
-            Some(record) if record.state == TxnState::Ongoing => _ = self.0.insert(producer, marker),
-            Some(record) => compare(record, marker, findings),
-            None => {}
+        let Some(record) = findings.ledger.state(producer) else { return };
+        // Whole Kafka may show the commit of a marker while the last state that it has shown to be committed is the
+        // decision of the previous transaction.
+        let follows_completion = matches!(record.state, TxnState::Prepare(decision) if decision != marker.outcome)
+            && findings.ledger.has_uncommitted_next_decision(producer);
+        if follows_completion || record.state == TxnState::Ongoing {
+            self.0.insert(producer, Early { marker, follows_completion });
+        } else {
+            compare(record, marker, findings);
         }
     }
 
     /// Handles a committed state.
     pub(super) fn on_state(&mut self, record: &TxnRecord, findings: &mut Findings<'_, '_>) {
-        if record.state != TxnState::Ongoing
-            && let Some(marker) = self.0.remove(&record.producer.id)
-        {
-            compare(record, marker, findings);
+        let producer = record.producer.id;
+        let Some(early) = self.0.get_mut(&producer) else { return };
+        match record.state {
+            TxnState::Ongoing => {}
+            TxnState::Complete(_) if early.follows_completion => early.follows_completion = false,
+            _ => {
+                compare(record, early.marker, findings);
+                self.0.remove(&producer);
+            }
         }
     }
 }

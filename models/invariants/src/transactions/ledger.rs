@@ -186,7 +186,19 @@ impl Ledger {
 
     /// Returns whether a later state of the producer's id may still be committed.
     pub(super) fn has_uncommitted_state(&self, producer: ProducerId) -> bool {
+        self.uncommitted_states(producer).next().is_some()
+    }
+
+    /// Returns whether the completion of the producer's transaction and the decision of its next one are in the log, and
+    /// not known to be committed.
+    pub(super) fn has_uncommitted_next_decision(&self, producer: ProducerId) -> bool {
+        let mut states = self.uncommitted_states(producer);
+        states.any(|it| matches!(it.state, TxnState::Complete(_)))
+            && states.any(|it| matches!(it.state, TxnState::Prepare(_)))
+    }
+
+    fn uncommitted_states(&self, producer: ProducerId) -> impl Iterator<Item = &Arc<TxnRecord>> {
         let batches = self.logs.values().flat_map(|log| &log.uncommitted);
-        batches.flat_map(|batch| states_in(batch)).any(|record| record.producer.id == producer)
+        batches.flat_map(|batch| states_in(batch)).filter(move |record| record.producer.id == producer)
     }
 }
