@@ -441,3 +441,22 @@ fn applications_are_generated_for_any_version_and_needed_in_a_kept_cluster() {
         all_output(&kept)
     );
 }
+
+#[test]
+fn the_report_counts_how_the_migrations_ended() {
+    let dir = test_dir();
+    let steps = |seeds: &str| {
+        let report = text(&fuzz(dir.path(), &["--profile=migration", "--topics=1", "--seeds", seeds]));
+        report.lines().find_map(|line| Some(line.strip_prefix("  Steps")?.trim().to_owned())).expect("it has the row")
+    };
+    assert_eq!(steps("4..5"), "The migration was rolled back in 1 schedule.");
+    // The operator of this seed has left an empty /migration, so the metadata is never copied.
+    assert_eq!(steps("1..2"), "The migration had a step that did not succeed in 1 schedule.");
+}
+
+#[test]
+fn a_shard_shows_its_own_first_seed() {
+    let dir = test_dir();
+    let shown = text(&fuzz(dir.path(), &["--seeds=0..32", "--shard=2/2", "--show"]));
+    assert!(shown.starts_with("# Seed 8 of "), "{shown}");
+}

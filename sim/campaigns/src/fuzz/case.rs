@@ -4,6 +4,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_engine::kernel::Observer;
+use faultline_engine::kernel::waits::Tee;
 use faultline_record::record::{Checkpoint, Record};
 use faultline_report::hosted::{is_hosted, is_whole};
 pub use faultline_report::recording::Guarded;
@@ -20,6 +21,7 @@ use faultline_scenario::swarm::Case;
 use serde::{Deserialize, Serialize};
 
 use super::repeats;
+use super::runbook::Runbook;
 use super::scored::ScoredCase;
 
 /// Result of a case; one line of `results.jsonl`.
@@ -190,13 +192,19 @@ pub(super) fn run_scored<R: Runner>(
     watcher: &mut impl Observer,
 ) -> (Box<ScoredCase>, Option<Box<Record>>) {
     let mut checkpoints = Vec::new();
-    let finished = guard(|| {
-        runner.run_scored(warmed_up, case, watcher, &mut |checkpoint| {
-            checkpoints.push(checkpoint);
-            ControlFlow::Continue(())
-        })
+    let mut on_checkpoint = |checkpoint| {
+        checkpoints.push(checkpoint);
+        ControlFlow::Continue(())
+    };
+    let mut runbook = Runbook::of(case);
+    let finished = guard(|| match &mut runbook {
+        Some(runbook) => runner.run_scored(warmed_up, case, &mut Tee(watcher, runbook), &mut on_checkpoint),
+        None => runner.run_scored(warmed_up, case, watcher, &mut on_checkpoint),
     });
-    score(number, case, finished, checkpoints, runner.gates())
+
+    let (mut scored, record) = score(number, case, finished, checkpoints, runner.gates());
+    scored.result.reached.extend(runbook.as_ref().map(Runbook::reached));
+    (scored, record)
 }
 
 /// Returns the result of a case that has run, and its recording if it has failed.

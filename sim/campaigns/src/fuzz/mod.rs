@@ -39,6 +39,7 @@ pub mod reduced;
 pub mod repeats;
 #[cfg(feature = "cli")]
 pub mod report;
+pub mod runbook;
 mod sample;
 pub mod scored;
 pub mod shards;

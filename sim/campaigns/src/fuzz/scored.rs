@@ -148,11 +148,33 @@ pub fn describe(failure: &Failure) -> String {
         return failure.what.clone();
     }
 
-    // The message of `at_end.controllers` starts with `at_end: controllers`.
-    match failure.what.strip_prefix(&format!("{} ", failure.law.replacen('.', ": ", 1))) {
+    if let Some(text) = describe_final_count(&failure.law, &failure.what) {
+        return text;
+    }
+    match bound_in(&failure.law, &failure.what) {
         Some(bound) if failure.law.contains('.') => format!("{}: expected {bound}", failure.law),
         _ => format!("{}: {}", failure.law, failure.what),
     }
+}
+
+/// Returns an expectation's message from its bound on. That of `at_end.controllers` starts with `at_end: controllers`.
+fn bound_in<'a>(id: &str, message: &'a str) -> Option<&'a str> {
+    message.strip_prefix(&format!("{} ", id.replacen('.', ": ", 1)))
+}
+
+/// Rewords the message of an expectation on the final state. An import writes these expectations, so their ids mean
+/// nothing to most users.
+pub(super) fn describe_final_count(id: &str, message: &str) -> Option<String> {
+    let counted = match id.strip_prefix("at_end.")? {
+        "controllers" => "active controllers",
+        "brokers" => "registered brokers",
+        "zookeeper_leaders" => "ZooKeeper leaders",
+        "zookeeper_serving" => "ZooKeeper servers that serve clients",
+        "under_replicated" => "under-replicated partitions",
+        "offline" => "offline partitions",
+        _ => return None,
+    };
+    Some(format!("the number of {counted} should be {}", bound_in(id, message)?))
 }
 
 impl From<CaseResult> for ScoredCase {

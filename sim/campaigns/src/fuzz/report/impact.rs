@@ -527,6 +527,7 @@ impl<'a> Impacts<'a> {
             rows(&mut out, "Covered", self.covered.schedules.clone());
             rows(&mut out, "Untested", self.untested.iter().cloned());
         }
+        rows(&mut out, "Steps", self.covered.runbooks.iter().cloned());
         rows(&mut out, "Stranded", self.stranded.clone());
 
         let measured = self.measured().count();

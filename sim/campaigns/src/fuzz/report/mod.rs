@@ -42,7 +42,7 @@ use super::findings::Group;
 use super::known_bugs::Occurrences;
 use super::memory;
 use super::own::Options;
-use super::scored::ScoredCase;
+use super::scored::{ScoredCase, describe_final_count};
 use super::spec::Spec;
 use super::summary::Summary;
 
@@ -169,6 +169,8 @@ pub struct Covered {
     code: Option<Code>,
     /// A sentence on what the schedules did, which a campaign without failures prints.
     schedules: Option<String>,
+    /// A sentence on how the upgrades ended, and one on the migrations.
+    runbooks: Vec<String>,
     /// The limit of `--max-outage-outside`, which is part of the scenario.
     max_outage_outside: Option<Span>,
     /// Whether that limit leaves out the times at which a leader is stranded.
@@ -184,6 +186,7 @@ pub fn covered(spec: &Spec, summary: &Summary) -> Covered {
     Covered {
         code: base.as_ref().and_then(Code::of),
         schedules: describe_schedules(spec, summary),
+        runbooks: super::runbook::describe(&summary.reached, case_noun(spec)),
         max_outage_outside: gate.map(|gate| Span::from_ns(gate.bound.max)),
         allows_stranded_leader: Options::of(spec).allows_stranded_leader,
         is_of_service: base.as_ref().is_some_and(faultline_scenario::service::is_tested),
@@ -309,7 +312,7 @@ fn write_group(out: &mut String, report: &Report<'_>, group: &Group, dir: Option
     };
     let runs = many(group.seeds, case_noun(report.spec));
     let Group { law: invariant, smallest, .. } = group;
-    let what = case.printed(&group.what);
+    let what = case.printed(&describe_final_count(invariant, &group.what).unwrap_or_else(|| group.what.clone()));
     let invariant = faultline_invariants::Invariant::label_of(as_typed(invariant));
     let _ = writeln!(out, "\n{invariant} in {runs}; smallest seed {smallest}{faults}: {what}");
 

@@ -451,15 +451,16 @@ pub(super) fn time_limit(flag: &str, text: &str) -> Result<Duration, Failure> {
     span.map(|span| Duration::from_nanos(span.as_ns())).ok_or_else(expected)
 }
 
-/// Prints the first seed's case.
+/// Prints the case of the shard's first seed.
 fn show(spec: &Spec, swarm: &Swarm) -> Result<Exit, Failure> {
-    let config_number = spec.world_of(spec.from);
+    let seed = shards::seeds(spec).next().unwrap_or(spec.from);
+    let config_number = spec.world_of(seed);
     let reduced = reduced::swarm(swarm, Options::of(spec)).filter(|_| !reduced::is_whole(config_number));
     let swarm = reduced.as_ref().unwrap_or(swarm);
     let configuration = Arc::new(swarm.world(config_number));
-    let case = Cases::new(swarm, Options::of(spec), configuration).case(spec.from);
+    let case = Cases::new(swarm, Options::of(spec), configuration).case(seed);
     let mut out = output::stdout();
-    writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile_word())?;
+    writeln!(out, "# Seed {seed} of {} and profile `{}`.", spec.name, spec.profile_word())?;
     writeln!(out, "# Run it with `{} run FILE {}`.", command::name(), with_jars(case.seeds.flags()))?;
     write!(out, "{}", case.schedule.written_into(&case.scenario).to_yaml())?;
     Ok(Exit::Clean)
