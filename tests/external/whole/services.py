@@ -111,6 +111,8 @@ def escapes(work: Path) -> None:
         for way, reason in reasons.items():
             assert "There is no verdict" in expect(work, 2, reason, *escape, way, port)
         expect(work, 1, "the port was free", *escape, "listen", port)
+        # The real collector would clear a reference at a time that no seed decides.
+        expect(work, 1, "the referent was kept", *escape, "reference", port)
 
         listener.setblocking(False)
         try:

@@ -64,6 +64,8 @@ pub(crate) struct Injector {
     /// The victim's requests that are being delayed.
     delayed_apis: &'static [ApiKey],
     delayed: Vec<(Socket, Bytes)>,
+    /// The incarnations that have sent those.
+    delayed_senders: BTreeSet<usize>,
     /// The time at which the first was delayed, or at which the wait for it ended.
     delayed_since: Option<Span>,
     rejections: Rejections,
@@ -124,6 +126,7 @@ impl Injector {
             victim,
             delayed_apis,
             delayed: Vec::new(),
+            delayed_senders: BTreeSet::new(),
             delayed_since: None,
             is_commit_safe: false,
             rejections: Rejections::new(settings, ledger),
@@ -163,6 +166,7 @@ impl Injector {
             return Some(frame);
         }
         self.delayed_since.get_or_insert(now);
+        self.delayed_senders.insert(incarnation);
         self.delayed.push((socket, frame));
         None
     }
@@ -221,7 +225,13 @@ impl Injector {
         if !self.settings.has_output() && self.settings.verify.is_some() {
             exposed = supervisor.running().map(|(index, _)| index).find(has_committed_since);
         }
-        let running = exposed.map(|index| &supervisor.incarnations[index]).filter(|it| it.ended.is_none());
+
+        // An outbox has its input on disk when it commits. Only a kill during a send can show that it forgets a row.
+        let is_due = |index: &usize| {
+            let has_written = ledger.processes.get(index).is_some_and(|process| process.last_write.is_some());
+            !has_written || self.delayed_senders.contains(index) || world.elapsed() >= self.window.began + WRITE_DELAY
+        };
+        let running = exposed.filter(is_due).map(|index| &supervisor.incarnations[index]).filter(|it| it.ended.is_none());
         if let Some(instance) = running.map(|it| it.instance).filter(|_| !self.has_killed) {
             self.has_killed = true;
             supervisor.note(world.elapsed(), format!("instance {instance} commits input while its writes are stalled"));

@@ -6,6 +6,7 @@ import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 
 /** Does one thing that must not leave the simulation: {@code Escape WHAT PORT}. */
 public final class Escape {
+  static volatile byte[] garbage;
+
   private Escape() {}
 
   /** Does it on the loopback address. */
@@ -39,6 +42,14 @@ public final class Escape {
           Files.copy(library, Path.of(name));
         }
         System.load(Path.of(name).toAbsolutePath().toString());
+      }
+      case "reference" -> {
+        WeakReference<Object> cached = new WeakReference<>(new Object());
+        // Far more garbage than the young generation holds.
+        for (int megabytes = 0; megabytes < 4096; megabytes++) {
+          garbage = new byte[1 << 20];
+        }
+        throw new IllegalStateException(cached.get() == null ? "cleared" : "the referent was kept");
       }
       default -> throw new IllegalArgumentException(arguments[0]);
     }
