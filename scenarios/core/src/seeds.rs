@@ -40,7 +40,7 @@ impl fmt::Display for Seeds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.faults)?;
         if self.rekeyed().is_some() {
-            write!(f, ", start-up {}", self.start_up)?;
+            write!(f, ", after the warm-up of seed {}", self.start_up)?;
         }
         Ok(())
     }

@@ -158,7 +158,7 @@ fn check_readme() {
     let sample = |command| blocks(&readme, "console").find(|block| block.contains(command)).expect("it has the sample");
     assert!(sample("$ sim fuzz").contains("\nFAIL "), "the README's campaign finds no failure; add seeds");
     let has_two_controllers = sample("$ sim explain").contains("was elected in epoch");
-    assert!(has_two_controllers, "the README explains no split brain; take a replay file that its campaign prints");
+    assert!(has_two_controllers, "the README explains no split brain; choose another seed");
 }
 
 #[test]

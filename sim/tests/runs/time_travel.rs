@@ -145,7 +145,7 @@ fn both_seeds_can_be_given_and_are_reported() {
     assert_ne!(fingerprint(&[]), fingerprint(&["--start-up-seed", "6"]));
     sim(dir.path(), &[&args[..], &["--start-up-seed", "6", "--record", "two.flt"]].concat());
     let replay = text(&sim(dir.path(), &["replay", "two.flt"]));
-    assert!(replay.contains("(seed 5, start-up 6)"), "{replay}");
+    assert!(replay.contains("(seed 5, after the warm-up of seed 6)"), "{replay}");
     assert!(replay.contains("the same run"), "{replay}");
 }
 

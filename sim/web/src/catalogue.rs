@@ -54,40 +54,19 @@ pub(crate) const LAYOUTS: [(&str, &str, &str); 5] = [
     ("zookeeper-to-kraft", "Migration", "The stretch cluster migrates from ZooKeeper to KRaft across a WAN cut."),
 ];
 
-/// The bugs that `docs/findings/kafka-defects.md` lists as confirmed on real brokers.
-pub(crate) const BUGS: [&str; 32] = [
+/// The bugs that `docs/findings/kafka-defects.md` lists as serious, in its order.
+pub(crate) const BUGS: [&str; 11] = [
+    "forgotten-isr-expansion",
+    "stale-follower-offset",
     "markers-before-commit",
     "stale-offsets-after-abort",
-    "controller-vacancy-missed",
-    "late-update-metadata",
-    "misrouted-connection",
-    "cancel-deletes-in-sync",
-    "stray-blocks-new-topic",
-    "min-isr-change-clears-elr",
-    "leader-without-address",
-    "removed-candidate",
-    "self-removal-deadlock",
-    "abort-escapes-fencing",
-    "expired-under-way",
-    "metadata-starvation",
     "divergence-below-log-start",
-    "observer-ahead-of-quorum",
-    "static-leader-misses-partitions",
-    "retry-outside-window",
-    "forgotten-isr-expansion",
-    "replaced-reassignment-hangs",
-    "removed-replica-in-elr",
-    "single-voter-commits-early",
     "stale-elr-index",
-    "offsets-read-too-early",
-    "expiry-retry-ends-session",
-    "assignment-on-wall-clock",
-    "leader-on-failed-disk",
+    "retry-outside-window",
+    "cancel-deletes-in-sync",
     "marker-skipped-at-start",
-    "hw-survives-topic",
-    "static-revert-during-sync",
-    "election-leaves-reassignment",
-    "stale-follower-offset",
+    "controller-vacancy-missed",
+    "observer-ahead-of-quorum",
 ];
 
 pub(crate) fn list() -> Result<Value, String> {

@@ -69,14 +69,12 @@ fn add(target: &Value, action: &str, at: u32) -> Value {
 }
 
 #[test]
-fn the_catalogue_has_the_bugs_that_real_brokers_confirmed() {
+fn the_catalogue_has_the_serious_bugs() {
     let findings = include_str!("../../../docs/findings/kafka-defects.md");
-    let rows = findings.lines().filter(|line| line.starts_with("| [`") && !line.contains("the source of"));
-    let mut confirmed: Vec<&str> = rows.flat_map(|row| row.split('`').skip(1).step_by(2)).collect();
-    confirmed.sort_unstable();
-    let mut offered = BUGS;
-    offered.sort_unstable();
-    assert_eq!(offered[..], confirmed);
+    let sections = findings.split("\n## ").filter(|section| section.starts_with("Serious bugs"));
+    let rows = sections.flat_map(str::lines).filter(|line| line.starts_with("| [`"));
+    let serious: Vec<&str> = rows.filter_map(|row| row.split('`').nth(1)).collect();
+    assert_eq!(BUGS[..], serious);
     assert_eq!(ask(&json!({"type": "catalogue"})).unwrap()["bugs"].as_array().unwrap().len(), BUGS.len());
 }
 

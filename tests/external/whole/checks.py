@@ -14,7 +14,6 @@ from pathlib import Path
 
 from common import JARS, LIGHT, RELEASES, SIM, SMALL, expect, patch, results
 
-WAN = ("fuzz", "wan-cut-two-controllers", "--keep-configuration", "--profile=wan", "--topics=1", "--rate=10")
 APPLICATIONS = ("fuzz", "three-zones", "--profile=applications", "--duration=60s", "--kafka-jars=4.1.2")
 KILL = ("--fault=kill broker1 for 10s", *LIGHT)
 LOGS = "--kafka-logs=logs"
@@ -23,13 +22,13 @@ RELEASE = RELEASES / "kafka-3.9.1"
 
 def split_brain(work: Path) -> None:
     """The README's shrunk split brain is reproduced with real ZooKeeper, and replays exactly with a logger at TRACE."""
-    expect(work, 1, "two controllers", *WAN, "--seeds=56..57", "--deny=split-brain", "--out=split")
-    expect(work, 0, "faults", "shrink", "split/failures/56.flt", "--runs=60")
-    output = expect(work, 1, "Whole Kafka 3.9.1", "replay", "split/failures/56.min.flt", JARS)
+    expect(work, 1, "Two controllers", "--seed=2", "--deny=split-brain", "--record=split.flt")
+    expect(work, 0, "faults", "shrink", "split.flt")
+    output = expect(work, 1, "Whole Kafka 3.9.1", "replay", "split.min.flt", JARS)
     assert output.startswith("reproduced"), output
 
     trace = (LOGS, "--kafka-log-level=TRACE")
-    expect(work, 1, "Two controllers were active", "replay", "56.min.hosted.flt", JARS, *trace)
+    expect(work, 1, "Two controllers were active", "replay", "split.min.hosted.flt", JARS, *trace)
     assert " TRACE [" in (work / "logs" / "broker1.log").read_text()
     assert "org.apache.zookeeper.server.quorum" in (work / "logs" / "zk1.log").read_text()
 
@@ -330,6 +329,9 @@ def upgrade(work: Path) -> None:
     assert versions[0] == versions[-1] == "3.9.1", versions
     assert "4.4.0" in versions, versions
     assert "Kafka version: 2.8.2" in (work / "logs/producer-site-1.log").read_text()
+
+    campaign = ("fuzz", SMALL, "--seeds=0..4", "--duration=10s", JARS, "--kafka-jars=4.4.0")
+    expect(work, 0, "The upgrade was", *campaign)
 
     expect(work, 0, "Nothing was lost", "run", "zookeeper-to-kraft", *LIGHT, JARS, LOGS)
     assert "Completed migration of metadata" in "".join(log.read_text() for log in work.glob("logs/controller*.log"))

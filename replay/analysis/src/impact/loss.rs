@@ -479,7 +479,7 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> TypedCause {
             let length = bucket.last - first.at;
             // The leader need not have acknowledged anything in between.
             let spread = match length >= super::STALL {
-                true => format!(" The first and the last are {} apart.", about(length)),
+                true => format!(" It acknowledged them over a period of {}.", about(length)),
                 false => String::new(),
             };
             let outcome = match election {

@@ -87,7 +87,11 @@ pub fn notice(whole: &Scenario, configuration: Configuration, options: Options, 
     }
     let [hold, full_hold] = [&reduced, whole].map(|scenario| scenario.phases.quiet_hold);
     if hold < full_hold {
-        savings.push(format!("had to stay recovered for {} instead of {}", about(hold), about(full_hold)));
+        savings.push(format!(
+            "were watched for {} instead of {} after the cluster had recovered",
+            about(hold),
+            about(full_hold)
+        ));
     }
     if options.sparse_pace {
         let rate = reduced.workload.records_per_second;

@@ -13,17 +13,13 @@ struct Group {
 }
 
 /// The commands that most users need. `-h` shows only these.
-const MAIN: Group = Group {
-    heading: "Start here",
-    names: &[
-        "audit", "run", "survey", "compare", "outcomes", "fuzz", "explain", "findings", "import", "serve", "bridge",
-    ],
-};
+const MAIN: Group =
+    Group { heading: "Start here", names: &["run", "audit", "fuzz", "shrink", "explain", "replay", "bridge", "serve"] };
 
 const OTHERS: &[Group] = &[
-    Group { heading: "Debug a run", names: &["report", "replay", "shrink", "diff", "odds"] },
-    Group { heading: "Run many seeds", names: &["merge", "dr"] },
-    Group { heading: "Use other tools", names: &["export"] },
+    Group { heading: "Read and write files", names: &["import", "export"] },
+    Group { heading: "Debug a run", names: &["report", "findings", "diff", "odds"] },
+    Group { heading: "Run many seeds", names: &["survey", "compare", "outcomes", "dr", "merge"] },
     Group { heading: "Explore the models", names: &["scenarios", "defects", "fidelity"] },
     Group { heading: "Set up your shell", names: &["completions", "man"] },
 ];
