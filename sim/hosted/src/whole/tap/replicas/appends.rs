@@ -95,7 +95,7 @@ impl Partition {
                 CoordinatorRecord::Transaction(record) => {
                     has_state = true;
                     // A response may show the high watermark only after the next transaction has begun.
-                    let proved = self.states.supersede(&record.id, batch.base_offset, batch.leader_epoch, seen.now);
+                    let proved = self.states.supersede(record, batch.base_offset, batch.leader_epoch, seen.now);
                     if let Some(offset) = proved {
                         self.update(process, seen, |replica, seen| replica.commit(offset + 1, seen.tick, seen));
                     }

@@ -10,8 +10,8 @@ use faultline_types::time::{Instant, Span};
 use super::replica::Replica;
 use crate::whole::tap::seen::Seen;
 
-/// A time within which no write of a state times out. Its limit is the transaction's timeout.
-const SHORTEST_TIMEOUT: Span = Span::from_secs(1);
+/// The longest time after the write of a state within which a successor proves its commit.
+const LONGEST_PROOF: Span = Span::from_secs(1);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::whole::tap) struct States {
@@ -19,7 +19,7 @@ pub(in crate::whole::tap) struct States {
     uncommitted: BTreeMap<(u64, i32), Vec<TxnEvent>>,
     /// The last request that could end each id's transaction.
     requested: BTreeMap<TransactionalId, StateCause>,
-    /// The offset, the leader epoch and the time of each id's last state.
+    /// The offset and the leader epoch of each id's last state, and the time until which its write cannot time out.
     last: BTreeMap<TransactionalId, (u64, i32, Instant)>,
 }
 
@@ -31,9 +31,12 @@ impl States {
 
     /// Records that a leader appends an id's state, and returns the offset of the previous one if that proves its commit.
     /// A coordinator has one change of an id in flight (`TransactionMetadata.pendingState`), until it commits or times out.
-    pub(super) fn supersede(&mut self, id: &TransactionalId, offset: u64, epoch: i32, now: Instant) -> Option<u64> {
-        let (previous, own_epoch, at) = self.last.insert(id.clone(), (offset, epoch, now))?;
-        (own_epoch == epoch && previous < offset && now - at < SHORTEST_TIMEOUT).then_some(previous)
+    pub(super) fn supersede(&mut self, record: &TxnRecord, offset: u64, epoch: i32, now: Instant) -> Option<u64> {
+        // The write has the transaction's timeout, which for `fenceProducers` is what remains of the call's. Half of it
+        // allows for a broker whose clock runs fast.
+        let safe_until = now + (record.timeout / 2).min(LONGEST_PROOF);
+        let (previous, own_epoch, deadline) = self.last.insert(record.id.clone(), (offset, epoch, safe_until))?;
+        (own_epoch == epoch && previous < offset && now < deadline).then_some(previous)
     }
 
     pub(super) fn on_appended(&mut self, offset: u64, leader_epoch: i32, record: &Arc<TxnRecord>) {
@@ -60,8 +63,27 @@ impl States {
 
 #[test]
 fn only_a_prompt_successor_from_the_same_leader_proves_a_commit() {
+    use faultline_types::id::ProducerId;
+    use faultline_types::kafka::transaction::ProducerEpoch;
+
     let mut states = States::default();
-    let id = TransactionalId("writer".into());
-    let mut append = |offset, epoch, ms| states.supersede(&id, offset, epoch, Instant::ZERO + Span::from_ms(ms));
-    assert_eq!([append(0, 1, 0), append(3, 1, 10), append(4, 2, 20), append(5, 2, 9_000)], [None, Some(0), None, None]);
+    let mut append = |offset, epoch, at_ms, timeout_ms| {
+        let record = TxnRecord {
+            id: TransactionalId("writer".into()),
+            producer: ProducerEpoch { id: ProducerId(1), epoch: 0 },
+            next_id: None,
+            previous_id: None,
+            timeout: Span::from_ms(timeout_ms),
+            state: TxnState::Empty,
+            partitions: Default::default(),
+            started: Instant::ZERO,
+            is_bumped: false,
+        };
+        states.supersede(&record, offset, epoch, Instant::ZERO + Span::from_ms(at_ms))
+    };
+    assert_eq!(append(0, 1, 0, 60_000), None);
+    assert_eq!(append(3, 1, 10, 60_000), Some(0));
+    assert_eq!(append(4, 2, 20, 60_000), None, "another leader");
+    assert_eq!(append(5, 2, 9_000, 500), None, "a late successor");
+    assert_eq!(append(6, 2, 9_700, 60_000), None, "a retry after the write has timed out");
 }
