@@ -231,7 +231,8 @@ impl Injector {
             let has_written = ledger.processes.get(index).is_some_and(|process| process.last_write.is_some());
             !has_written || self.delayed_senders.contains(index) || world.elapsed() >= self.window.began + WRITE_DELAY
         };
-        let running = exposed.filter(is_due).map(|index| &supervisor.incarnations[index]).filter(|it| it.ended.is_none());
+        let running =
+            exposed.filter(is_due).map(|index| &supervisor.incarnations[index]).filter(|it| it.ended.is_none());
         if let Some(instance) = running.map(|it| it.instance).filter(|_| !self.has_killed) {
             self.has_killed = true;
             supervisor.note(world.elapsed(), format!("instance {instance} commits input while its writes are stalled"));
