@@ -66,6 +66,7 @@ fn logs_have_virtual_times_and_do_not_change_the_run() {
     assert!(matches!(lines[..], [line] if line.starts_with("2.000") && line.contains("[main] a.b.C: ")), "{log}");
     let threads = fs::read_to_string(directory.path().join("host0.threads")).unwrap();
     assert!(threads.starts_with("main waits\n") && threads.contains("ProcessCases.logging"), "{threads}");
+    assert!(threads.contains(" waits for a lock of main\n"), "{threads}");
 }
 
 #[test]

@@ -87,7 +87,16 @@ final class ProcessCases {
   }
 
   static void logging() throws Exception {
-    Thread.sleep(2_000);
+    Object lock = new Object();
+    synchronized (lock) {
+      Case.start(
+          () -> {
+            synchronized (lock) {
+              Case.say("entered");
+            }
+          });
+      Thread.sleep(2_000);
+    }
     for (String logger : new String[] {"a.b.C", "a.bc"}) {
       if (Logs.isWanted(logger, Logs.TRACE)) {
         Logs.write(logger, Logs.TRACE, () -> UUID.randomUUID().toString(), null);

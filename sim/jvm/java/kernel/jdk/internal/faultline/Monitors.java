@@ -40,7 +40,9 @@ public final class Monitors {
 
     /** Returns the thread that holds a monitor, or null. */
     Fiber holder(Object lock) {
-      return Scheduler.current.holds(lock) ? Scheduler.current : otherHolder(lock);
+      // No thread runs during a thread dump.
+      Fiber running = Scheduler.current;
+      return running != null && running.holds(lock) ? running : otherHolder(lock);
     }
 
     private Fiber otherHolder(Object lock) {
