@@ -101,6 +101,11 @@ impl Store {
         self.partitions.get(&id).and_then(|stored| stored.lowest_min_isr).unwrap_or(1)
     }
 
+    /// Returns the `min.insync.replicas` that a topic has now.
+    pub(super) fn min_isr(&self, topic: Topic) -> u32 {
+        self.min_isr_of.get(&topic).copied().unwrap_or(self.default_min_isr)
+    }
+
     /// Handles an operator's change of a broker's `server.properties`.
     pub(super) fn on_reconfigured(&mut self, kafka: &Kafka) {
         self.default_min_isr = self.default_min_isr.min(kafka.min_isr(u32::MAX));

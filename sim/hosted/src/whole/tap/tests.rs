@@ -8,6 +8,7 @@ use faultline_observer::kafka_protocol::messages::{FetchRequest, ProduceRequest,
 use faultline_observer::kafka_protocol::protocol::Encodable;
 use faultline_scenario::Scenario;
 use faultline_types::id::{BrokerId, Group, Topic, ValueId};
+use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::observation::{QuorumRole, ReplicaRole};
 use faultline_types::ports::KAFKA_PORT;
@@ -154,6 +155,28 @@ fn a_group_coordinator_that_is_alone_in_its_isr_may_not_have_committed_its_batch
     partition.on_file((broker.process.id, Life::Serving), file, &FileChange::Written(0, bytes.into()), store, seen);
     let last = seen.sightings.last().map(|sighting| &sighting.what);
     assert!(matches!(last, Some(Observation::Append { role: ReplicaRole::Leader, .. })), "{last:?}");
+}
+
+#[test]
+fn a_transaction_coordinator_that_is_alone_in_its_isr_commits_at_once_only_with_a_min_isr_of_one() {
+    const TOMBSTONE: &[u8] = &[22, 0, 0, 0, 10, 0, 0, 0, 1, b'x', 1, 0];
+    for min_isr in [1, 2] {
+        let mut broker = Broker::unfenced();
+        let id = TopicPartition { topic: Topic::TRANSACTION_STATE, partition: 0 };
+        let (leader, isr) = (Some(BrokerId(1)), brokers(&[1]));
+        let state = LeaderAndIsr { leader, leader_epoch: 0, isr, partition_epoch: 1, recovering: false };
+        let (cluster, seen) = broker.tap.cluster(&broker.process);
+        cluster.store.apply(Change::Replicas(id, brokers(&[1, 2, 3])), seen);
+        cluster.store.apply(Change::MinIsr(Resource::Topic(id.topic), Some(min_isr)), seen);
+        cluster.store.apply(Change::State(id, state), seen);
+
+        let written = FileChange::Written(0, batch_of(0, 0, TOMBSTONE).into());
+        let (partition, store) = cluster.with_store(id);
+        let file = ("data0", LogFile::Segment(0, Stage::Live));
+        partition.on_file((broker.process.id, Life::Serving), file, &written, store, seen);
+        let last = seen.sightings.last().map(|sighting| &sighting.what);
+        assert_eq!(matches!(last, Some(Observation::Append { .. })), min_isr == 2, "{last:?}");
+    }
 }
 
 #[test]

@@ -143,9 +143,9 @@ impl Partition {
         let Some(stored) = store.partition(self.id) else { return false };
         let replica = self.replica(process);
         let is_alone = stored.latest().isr.len() == 1 && replica.leader_epoch() == Some(stored.latest().leader_epoch);
-        // A transaction coordinator appends nothing below min ISR. A producer with `acks=1` does, and so does the group
-        // coordinator of Kafka 4.
-        let has_min_isr = stored.replicas.len() == 1 || replica.id.topic == Topic::TRANSACTION_STATE;
+        // An append does not prove that one replica meets the min ISR, since the leader may not know of the shrink yet.
+        let topic = replica.id.topic;
+        let has_min_isr = stored.replicas.len() == 1 || topic == Topic::TRANSACTION_STATE && store.min_isr(topic) == 1;
         is_alone && has_min_isr && !replica.followers.values().any(|follower| follower.was_caught_up)
     }
 }
