@@ -60,7 +60,8 @@ impl Diagnosis<'_> {
         let status = self.status_of_loss();
         groups.sort_by_key(|(_, count, _)| std::cmp::Reverse(*count));
         for (why, count, first) in groups {
-            let example = first.number.map(|number| format!(", such as {}", id(number))).unwrap_or_default();
+            let example =
+                first.number.map(|number| format!(", such as the one with id {}", id(number))).unwrap_or_default();
             self.add(status, format!("{} lost{}{example}", many(count, "record"), self.place(first)), why);
         }
         if in_cluster > 0 {

@@ -250,7 +250,7 @@ pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str, verbose: bool) 
             let _ = writeln!(out, "note: {notice}");
         }
     } else if !report.sampling.is_empty() {
-        out.push_str("note: a sample stood for the cluster and its load; -v describes it\n");
+        out.push_str("note: the schedules ran a smaller cluster or a lighter load than yours; -v has the details\n");
     }
 
     // A survey omits the speed, so that the output of two surveys can be diffed.

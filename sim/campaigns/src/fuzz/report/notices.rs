@@ -76,7 +76,7 @@ fn budget_notice(budget: FaultBudget, accepted: IsrRisks, scenario: &Scenario) -
     if open.is_none() {
         return limit;
     }
-    format!("{limit}. The min ISR lets {LAST_COPY} lose records; `--allow {open}` leaves that out")
+    format!("{limit}. With this min ISR, {LAST_COPY} can lose records; `--allow {open}` leaves that out")
 }
 
 /// Names the sites or hosts that these seeds never lost permanently, if there are any.

@@ -8,9 +8,9 @@ use std::io::{self, Write};
 use std::net::Ipv4Addr;
 use std::sync::atomic::AtomicBool;
 
-use faultline_analysis::timeline::many;
+use faultline_analysis::timeline::{about, many};
 use faultline_harness::outcome::Outcome;
-use faultline_harness::plan::Case;
+use faultline_harness::plan::{Case, Settings};
 use faultline_harness::report::Report;
 use faultline_harness::run::RealTime;
 use faultline_harness::simulated::Simulator;
@@ -128,8 +128,18 @@ fn execute(
     cases.retain(|case| case.exemption(&baseline).is_none());
     report.outcomes.push(baseline);
     if !cases.is_empty() {
-        let time = if report.release.is_some() { "virtual" } else { "real" };
-        output::print_stderr(format_args!("Running {} in {time} time.", many(cases.len() as u64, "failure")));
+        let failures = many(cases.len() as u64, "failure");
+        if report.release.is_some() {
+            output::print_stderr(format_args!("Running {failures} in virtual time."));
+        } else {
+            // Without this, the silence until the first result looks like a hang.
+            let Settings { failure_length, timeout, .. } = &report.settings;
+            output::print_stderr(format_args!(
+                "Running {failures} in real time. A failure lasts up to {}, and missing records are then awaited for {}.",
+                about(*failure_length),
+                about(*timeout)
+            ));
+        }
     }
     let mut done = 0;
     let show = |outcome: &Outcome| {
