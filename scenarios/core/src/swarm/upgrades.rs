@@ -84,7 +84,7 @@ fn the_faults_begin_before_the_last_step_can_have_ended() {
     let scenario = crate::library::find("three-zones").unwrap().scenario().unwrap();
     let process = crate::fault::ProcessSelector::Controller;
     for seed in 0..200 {
-        let mut planned = vec![Planned::new(Span::from_secs(9), PER_NODE, Fault::Kill { process: process.clone() })];
+        let mut planned = vec![Planned::new(Span::from_secs(9), PER_NODE, Fault::Kill { process })];
         add_runbook(&mut planned, &scenario, "4.4.0", seed);
 
         let last = planned.last().unwrap();
