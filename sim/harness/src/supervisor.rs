@@ -26,6 +26,8 @@ pub(crate) struct Incarnation {
     pub(crate) endpoint: Endpoint,
     pub(crate) started: Span,
     pub(crate) ended: Option<(Span, End)>,
+    /// Whether a power loss or a lost disk destroyed data in its files. Only a simulation has those faults.
+    pub(crate) has_lost_files: bool,
 }
 
 /// The way in which a process ended.
@@ -142,7 +144,13 @@ impl Supervisor {
         let (endpoint, now) = (self.instances[instance].endpoint, world.elapsed());
         if world.start(instance, endpoint)? {
             self.instances[instance].state = State::Running { incarnation: self.incarnations.len(), terminated: None };
-            self.incarnations.push(Incarnation { instance, endpoint, started: now, ended: None });
+            self.incarnations.push(Incarnation {
+                instance,
+                endpoint,
+                started: now,
+                ended: None,
+                has_lost_files: false,
+            });
             self.note(now, format!("instance {instance} starts in {}", self.sites[endpoint]));
         }
         Ok(())
@@ -192,6 +200,13 @@ impl Supervisor {
             }
             Signal::Pause => self.note(now, format!("instance {index} is paused")),
             Signal::Resume => self.note(now, format!("instance {index} continues")),
+        }
+    }
+
+    /// Records that a fault has destroyed data in the files of an endpoint's last process.
+    pub(crate) fn on_lost_files(&mut self, endpoint: Endpoint) {
+        if let Some(last) = self.incarnations.iter_mut().rfind(|it| it.endpoint == endpoint) {
+            last.has_lost_files = true;
         }
     }
 

@@ -71,6 +71,14 @@ def campaign(work: Path) -> None:
     expect(work, 1, "warnings and threads of instance-0", "explain", f"out/failures/{seed}.min.flt", JARS)
 
 
+def power_loss(work: Path) -> None:
+    """An outbox that does not sync its database loses records with the power, and the cause names its files."""
+    # Both schedules cut the power of the instances' host.
+    fuzz = ("fuzz", str(Path(__file__).with_name("small.yaml")), JARS, "--instances=2", "--seeds=46..48", *TOPICS)
+    expect(work, 1, "written to its own files", *fuzz, *java("outbox"), H2, "--sync=false")
+    expect(work, 0, "PASS", *fuzz, *java("outbox"), H2)
+
+
 def debugger(work: Path) -> None:
     """A replay that stops at a breakpoint in the service stays the same run."""
     expect(work, 0, "PASS", *AUDIT, "--failures=baseline", "--out-dir=out", *TOPICS, *java("forward"))
@@ -107,7 +115,12 @@ def escapes(work: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = str(listener.getsockname()[1])
         escape = (*AUDIT, *TOPICS, *java("escape"))
-        reasons = {"socket": f"localhost:{port}", "epoll": "native transport", "library": "libnetty_transport_native"}
+        reasons = {
+            "socket": f"localhost:{port}",
+            "epoll": "native transport",
+            "library": "libnetty_transport_native",
+            "thread": 'the real thread "Cleaner-',
+        }
         for way, reason in reasons.items():
             assert "There is no verdict" in expect(work, 2, reason, *escape, way, port)
         expect(work, 1, "the port was free", *escape, "listen", port)
@@ -124,7 +137,7 @@ def escapes(work: Path) -> None:
 
 def main() -> None:
     """Run the checks."""
-    every: tuple[Callable[[Path], None], ...] = (escapes, libraries, bugs, campaign, debugger)
+    every: tuple[Callable[[Path], None], ...] = (escapes, libraries, bugs, campaign, power_loss, debugger)
     checks = {check.__name__: check for check in every}
     for name in sys.argv[1:] or checks:
         if name not in checks:

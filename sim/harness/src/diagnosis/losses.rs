@@ -135,7 +135,7 @@ impl Diagnosis<'_> {
             );
             let fix =
                 "Answer a request only after its send has been acknowledged, or after its record is in an outbox.";
-            return Some(Explanation::new("answered-before-stored", cause).with_fix(fix));
+            return Some(self.of_process(delivery.incarnation, "answered-before-stored", cause, fix));
         }
         if last_write.is_none_or(|write| write.incarnation != delivery.incarnation)
             && let Some(why) = self.ignored_redelivery(trace, delivery.incarnation, cutoff)
@@ -233,7 +233,20 @@ impl Diagnosis<'_> {
             "Instance {} committed their offsets before their results were stored, and then {how}.",
             process.instance
         );
-        Some(Explanation::new(id, cause).with_fix(fix))
+        Some(self.of_process(incarnation, id, cause, fix))
+    }
+
+    /// Explains a loss by a process that accepted records too early. If it also lost files, it may have stored the
+    /// records there, which its traffic cannot show.
+    fn of_process(&self, incarnation: usize, id: &'static str, cause: String, fix: &str) -> Explanation {
+        if !self.run.supervisor.incarnations[incarnation].has_lost_files {
+            return Explanation::new(id, cause).with_fix(fix);
+        }
+        let cause =
+            format!("{cause} A power loss or a lost disk also destroyed data that it had written to its own files.");
+        Explanation::new(id, cause).with_fix(format!(
+            "{fix} A record in a local file or an embedded database survives a power loss only after an fsync."
+        ))
     }
 
     fn dropped(&self, incarnation: usize, cutoff: Span) -> Explanation {

@@ -246,6 +246,7 @@ impl Test {
                     (_, None) => {}
                 }
             }
+            (Event::LostData | Event::Erased, _) => run.supervisor.on_lost_files(endpoint),
             (Event::Terminating, Some(_)) => run.supervisor.on_signal(number, Signal::Terminate, now),
             (Event::Incident(incident), Some(instance)) if incident.kind == IncidentKind::DeadThread => {
                 // The innermost cause says most.

@@ -6,12 +6,14 @@ import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
 
 /** Does one thing that must not leave the simulation: {@code Escape WHAT PORT}. */
 public final class Escape {
@@ -45,13 +47,24 @@ public final class Escape {
       }
       case "reference" -> {
         WeakReference<Object> cached = new WeakReference<>(new Object());
-        // Far more garbage than the young generation holds.
-        for (int megabytes = 0; megabytes < 4096; megabytes++) {
-          garbage = new byte[1 << 20];
-        }
+        causeCollection();
         throw new IllegalStateException(cached.get() == null ? "cleared" : "the referent was kept");
       }
+      case "thread" -> {
+        // The action is of a class of the JDK, so the JDK's own cleaner thread runs it.
+        Cleaner cleaner = Cleaner.create();
+        cleaner.register(new Object(), new FutureTask<>(() -> System.out.println("cleaned"), null));
+        causeCollection();
+        throw new IllegalStateException("no real thread was refused by " + cleaner);
+      }
       default -> throw new IllegalArgumentException(arguments[0]);
+    }
+  }
+
+  /** Allocates far more than the young generation holds. */
+  private static void causeCollection() {
+    for (int megabytes = 0; megabytes < 4096; megabytes++) {
+      garbage = new byte[1 << 20];
     }
   }
 }

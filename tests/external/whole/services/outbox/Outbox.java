@@ -12,7 +12,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Stores {@code orders} in a table, and relays its rows to {@code out}. */
 @SpringBootApplication
@@ -26,20 +26,28 @@ public class Outbox {
   @Service
   public static class Orders {
     @Autowired JdbcTemplate database;
+    @Autowired TransactionTemplate transactions;
     @Autowired KafkaTemplate<String, String> kafka;
 
     @Value("${bug:false}")
     boolean hasBug;
+
+    @Value("${sync:true}")
+    boolean syncs;
 
     @PostConstruct
     void create() {
       database.execute("create table if not exists outbox(id varchar primary key, sent boolean)");
     }
 
-    @Transactional
     @KafkaListener(topics = "orders", groupId = "outbox", properties = "auto.offset.reset=earliest")
     public void store(String order) {
-      database.update("merge into outbox values(?, false)", order);
+      transactions.executeWithoutResult(
+          status -> database.update("merge into outbox values(?, false)", order));
+      // H2 does not sync at a commit, so a power loss could drop a row whose offset is committed.
+      if (syncs) {
+        database.execute("checkpoint sync");
+      }
     }
 
     /** Sends the rows that are not marked. */
