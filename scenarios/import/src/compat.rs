@@ -14,7 +14,7 @@ use crate::{Answers, Assumption, File, Import, ImportError, Imported, ImportedCl
 
 /// Whether a remark does not affect the result of a run, so that a short report may omit it.
 pub fn is_detail(remark: &str) -> bool {
-    remark.starts_with(IGNORED) || remark.starts_with(ALSO_NOT_IMPORTED) || remark == DEFAULT_CHECKS
+    [IGNORED, ALSO_NOT_IMPORTED, DEFAULT_CHECKS].iter().any(|start| remark.starts_with(start))
 }
 
 /// Applies client property files, given as path and text, to the producers and consumers of `scenario.workload`.

@@ -9,7 +9,7 @@ use crate::common::savings::{ONE_KILL, SHORT_RECOVERY};
 use crate::common::{LIGHT_AUDIT, assert_contains, assert_exit, parse_lines, sim_line, test_dir, write};
 
 const SOUND: &str = "default.replication.factor=3\nmin.insync.replicas=2\n";
-const SITE: &str = "The goal is missed because the whole cluster goes offline with the only site";
+const SITE: &str = "The goal also covers a failed site, and the whole cluster goes offline with the only site";
 
 fn audit(directory: &Path, flags: &str, status: i32) -> String {
     let command = format!("audit --seeds 1 --check --partitions 2 {LIGHT_AUDIT} {SHORT_RECOVERY} {flags}");
@@ -49,7 +49,7 @@ fn a_single_site_leads_with_its_weakness_and_the_fix_for_that() {
     let dir = test_dir();
     write_nodes(dir.path(), "k", &[""; 3], &format!("{SOUND}offsets.topic.replication.factor=1"));
     let report = audit(dir.path(), "--cluster k --goal-only --page page.html", 1);
-    let weakness = "partitions of __consumer_offsets go offline with one broker";
+    let weakness = "partitions of __consumer_offsets go offline with the loss of one broker";
     assert!(report.starts_with(&format!("GOAL MISSED  {weakness}")), "{report}");
 
     let block = first_block(&report);
@@ -118,7 +118,10 @@ fn a_lone_zookeeper_server_gets_two_more() {
     for flags in ["", "--survive host-lost"] {
         let report = audit(dir.path(), &format!("--cluster conf --goal-only {flags}"), 1);
         assert!(report.starts_with("GOAL MISSED  the ZooKeeper quorum is lost with the host zk1"), "{report}");
-        assert_eq!(first_block(&report).matches("Add a ZooKeeper server").count(), 2, "{report}");
+        assert_eq!(first_block(&report).matches("Add a ZooKeeper server, on a new host").count(), 2, "{report}");
+        assert_contains(&report, &["a new machine for a ZooKeeper server", "3 brokers", ", one site\n"]);
+        // The two new zones are named once, and neither is a witness.
+        assert!(!report.contains("third site") && !report.contains("one more site"), "{report}");
     }
 }
 

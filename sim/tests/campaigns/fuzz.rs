@@ -85,7 +85,7 @@ fn a_killed_campaign_resumes_and_has_the_same_results() {
     let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
     assert!(last(&first).is_some(), "{first}");
     assert_eq!(last(&again), last(&first));
-    assert!(again.contains("13 run now"), "{again}");
+    assert!(again.contains("this command ran 13 schedules"), "{again}");
     for name in whole.values().filter_map(|line| serde_json::from_str::<CaseResult>(line).unwrap().failure) {
         assert!(out.join(name.replay.expect("a failure has a replay file")).exists());
     }
@@ -384,7 +384,7 @@ fn a_campaign_that_was_stored_with_a_steady_load_resumes_with_it() {
     let resumed = all_output(&sim_line(dir.path(), command));
     let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
     assert_eq!(last(&resumed).expect("it has a fingerprint"), last(&steady).unwrap());
-    assert!(resumed.contains("1 run now") && resumed.contains(" --steady --seeds "), "{resumed}");
+    assert!(resumed.contains("this command ran 1 schedule ") && resumed.contains(" --steady --seeds "), "{resumed}");
 }
 
 #[test]

@@ -211,7 +211,7 @@ fn an_old_campaign_resumes() {
     let typed = "fuzz --scenario tiny.yaml --keep-configuration --profile wan --seeds 0..3 --out out";
     let (status, printed) = run(dir.path(), &typed.split(' ').collect::<Vec<_>>());
     assert_eq!(status, Some(1), "stored failures count: {printed}");
-    for part in ["out was started by build faultline 0.1.0", "1 run now", "a record of 0.1.0"] {
+    for part in ["out was started by build faultline 0.1.0", "this command ran 1 schedule ", "a record of 0.1.0"] {
         assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
     }
 }

@@ -137,7 +137,8 @@ fn a_misplaced_partition_does_not_shrink_to_a_lost_quorum() {
 fn a_split_brain_is_shrunk_and_explained() {
     let case = Case::new(&[HARMLESS, CONTROLLER_PAUSED], "");
     case.sim("run case.yaml --record run.flt", 0);
-    case.sim("shrink run.flt --fail-on split-brain --runs 10 --jobs 1", 0);
+    let shrunk = case.sim("shrink run.flt --fail-on split-brain --runs 10 --jobs 1", 0);
+    assert!(!shrunk.contains("violation at"), "a gate has no time:\n{shrunk}");
     let text = case.sim("explain run.min.flt", 1);
     assert_eq!(line_with(&text, &["  Active  "]).matches("(epoch ").count(), 2, "{text}");
     assert_contains(&text, &["had been paused since", "The leader epoch"]);

@@ -116,7 +116,7 @@ class Campaigns(unittest.TestCase):
         files = {str(path.relative_to(directory)): path.read_bytes() for path in directory.rglob("*") if path.is_file()}
         return {
             **files,
-            "report": [line for line in report.splitlines() if " run now in " not in line],
+            "report": [line for line in report.splitlines() if "this command ran " not in line],
             "summary.json": {**json.loads(files["summary.json"]), "run_now": None},
             "out/results.jsonl": sorted(files["out/results.jsonl"].splitlines()),
         }

@@ -32,13 +32,13 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         self.pass("hosts", |scenario, _| hosts(scenario))?;
         self.pass("replicas", |scenario, _| in_clusters(scenario, replicas))?;
         self.settings()?;
-        self.pass("horizon", super::times::horizon)?;
+        self.pass("shorter run", super::times::horizon)?;
         let scope = self.scope;
         self.pass("simpler faults", |scenario, _| simpler(scenario, scope))?;
         self.durations()?;
         self.pass("earlier faults", |scenario, _| super::times::earlier(scenario))?;
         self.pass("round times", |scenario, _| super::times::rounder(scenario))?;
-        self.pass("horizon", super::times::horizon)?;
+        self.pass("shorter run", super::times::horizon)?;
         Ok(self.trail.len() > before)
     }
 

@@ -35,9 +35,8 @@ pub(super) const UNREAD: &str = "unread: ";
 const MAX_NOT_IMPORTED: usize = 10;
 /// Prefix of the remarks beyond that number.
 pub(super) const ALSO_NOT_IMPORTED: &str = "also not imported: ";
-/// Remark on the expectations that the importer adds.
-pub(super) const DEFAULT_CHECKS: &str = "Default health checks (not from your files): `expect` requires one active controller and \
-                              all brokers registered, before and after the faults. Add your own SLOs there.";
+/// Start of the remark on the expectations that the importer adds.
+pub(super) const DEFAULT_CHECKS: &str = "Default health checks (not from your files): ";
 
 /// One line about the imported files.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -183,7 +182,8 @@ impl ImportedCluster {
 
         remarks.extend(self.start_up().map(Remark::assumed));
         remarks.extend(self.without_defects().map(Remark::assumed));
-        remarks.push(Remark::new(Detail, "", DEFAULT_CHECKS.to_owned()));
+        let checks = "one controller is active and all brokers are registered, before and after the faults.";
+        remarks.push(Remark::new(Detail, "", format!("{DEFAULT_CHECKS}{checks}")));
         remarks.extend(further);
         remarks.extend(ignored(&self.not_modelled, &self.not_simulated));
         remarks
@@ -280,7 +280,9 @@ impl ImportedCluster {
             (false, true) => ("ZooKeeper", "--zookeeper-version"),
             (false, false) => return None,
         };
-        Some(format!("idealised {what} with no known bugs (change with {flags})"))
+        Some(format!(
+            "idealised {what} with no known bugs, since no release could be read from the files (change with {flags})"
+        ))
     }
 }
 

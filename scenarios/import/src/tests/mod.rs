@@ -197,8 +197,8 @@ pub(super) fn shape(imported: &ImportedCluster) -> String {
     parts.map(|part| part.join(" ")).join(" | ")
 }
 
-const WITHOUT_DEFECTS: &str =
-    "assumed: idealised Kafka and ZooKeeper with no known bugs (change with --kafka-version and --zookeeper-version)";
+const WITHOUT_DEFECTS: &str = "assumed: idealised Kafka and ZooKeeper with no known bugs, since no release could be read from the files \
+     (change with --kafka-version and --zookeeper-version)";
 
 /// Returns the remarks without the two that every import gets.
 pub(super) fn file_remarks(imported: &ImportedCluster) -> Vec<String> {

@@ -88,7 +88,8 @@ impl Change {
         let voter = if cluster.is_kraft() { "KRaft controller" } else { "ZooKeeper server" };
         let place = |site: &str| match cluster.topology.site(site) {
             Some(_) => site.to_owned(),
-            None => format!("a third site ({site})"),
+            None if cluster.topology.sites.len() == 2 => format!("a third site ({site})"),
+            None => format!("a new site ({site})"),
         };
 
         match self {
@@ -124,6 +125,8 @@ impl Change {
             }
             Self::TopicSetting { topics, key, value } => format!("Set {key}={value} for {}", first_few(topics)),
             Self::Racks => "Set broker.rack to each broker's site, so that Kafka spreads new partitions".to_owned(),
+            Self::AddVoter { site, .. } if is_only_site(cluster, site) => format!("Add a {voter}"),
+            Self::AddBroker { site, .. } if is_only_site(cluster, site) => "Add a broker".to_owned(),
             Self::AddVoter { site, .. } => match observer(cluster) {
                 Some(key) if cluster.topology.site(site).is_none() => format!(
                     "Give the observer {key} a vote if it is in a third site, and otherwise add a {voter} in one ({site})"
@@ -150,12 +153,16 @@ impl Change {
             Self::Spread => return Some("two more availability zones".to_owned()),
             Self::Setting { .. } | Self::TopicSetting { .. } | Self::Racks => return None,
         };
-        let place = if cluster.topology.site(site).is_some() { site.clone() } else { format!("a new site ({site})") };
-        cluster
-            .topology
-            .host(host)
-            .is_none()
-            .then(|| format!("a new machine in {place} for a {server}, here called {host}"))
+        if cluster.topology.host(host).is_some() {
+            return None;
+        }
+
+        let place = match cluster.topology.site(site) {
+            Some(_) if is_only_site(cluster, site) => String::new(),
+            Some(_) => format!(" in {site}"),
+            None => format!(" in a new site ({site})"),
+        };
+        Some(format!("a new machine{place} for a {server}, here called {host}"))
     }
 
     /// Describes any drawback of the change that the simulation does not measure.
@@ -181,13 +188,21 @@ impl Change {
                 let pause = value.parse().map_or_else(|_| format!("{value} ms"), |ms| about(Span::from_ms(ms)));
                 format!("a pause of {pause}, as for a garbage collection, then counts as a failure")
             }
-            Self::AddVoter { site, .. } | Self::MoveVoter { site, .. } if cluster.topology.site(site).is_none() => {
+            // A cluster in one site gets its new sites from `Spread`.
+            Self::AddVoter { site, .. } | Self::MoveVoter { site, .. }
+                if cluster.topology.site(site).is_none() && cluster.topology.sites.len() > 1 =>
+            {
                 "it takes one more site, simulated at the longest latency between the existing ones".to_owned()
             }
             Self::Spread => "it takes two more sites, simulated 1 ms apart".to_owned(),
             _ => return None,
         })
     }
+}
+
+/// Returns whether the cluster has no other site. The site's name then says nothing, and is usually made up.
+fn is_only_site(cluster: &Scenario, site: &str) -> bool {
+    cluster.topology.sites.len() == 1 && cluster.topology.site(site).is_some()
 }
 
 /// Formats changes as instructions. Servers that are added in the same site are named by their hosts.

@@ -177,7 +177,7 @@ impl Cluster {
         if hosts.harm().is_none() && effect == site.effect {
             return Some(hosts.survival(", but not of its only site") + &marks);
         }
-        Some(format!("{result}{marks}. The goal is missed because {effect}"))
+        Some(format!("{result}{marks}. The goal also covers a failed site, and {effect}"))
     }
 
     /// Returns the JSON line of that audit.

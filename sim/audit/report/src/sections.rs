@@ -10,8 +10,8 @@ use faultline_audit_core::{Matrix, Outcome};
 use faultline_report::html::sheet::{Cell, Grid, Row, Tone};
 use faultline_report::result::answer::Status;
 use faultline_report::result::scorecard::MoreMetrics;
-use faultline_report::text::members;
 use faultline_report::text::numbers::percent;
+use faultline_report::text::{members, sites};
 use faultline_types::time::Span;
 
 use super::emergency;
@@ -124,7 +124,7 @@ impl Cluster {
         let sample = &self.sample.scenario;
         let classes = self.analysis.classes.len();
         let analysed = format!(
-            "{} of {} in {classes} {}",
+            "{} of {}, in {classes} {} of partitions that every failure treats alike",
             many(self.subject.partitions(), "partition"),
             many(self.subject.census.topics.len() as u64, "topic"),
             if classes == 1 { "class" } else { "classes" }
@@ -138,7 +138,7 @@ impl Cluster {
         let lengths =
             format!("a lost site stays down; cuts, slow links and kills last {}", about(length(self.goal.max_outage)));
         vec![
-            ("Cluster", vec![format!("{}, sites {}", members(&real.cluster), real.topology.sites.join(", "))]),
+            ("Cluster", vec![format!("{}, {}", members(&real.cluster), sites(real))]),
             ("Analysed", vec![analysed]),
             ("Simulated", vec![simulated, lengths]),
         ]

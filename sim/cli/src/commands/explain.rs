@@ -6,10 +6,12 @@ use clap::Args;
 use faultline_report::explain::{Explanation, MAX_FAULTS, Needed, mystery};
 use faultline_report::recording::divergence::Comparison;
 use faultline_report::rerun::Budget;
+use faultline_report::result::class;
 use faultline_report::text;
 use faultline_report::text::command::command;
 
 use super::run::print;
+use super::shrink::SHRUNK_SUFFIX;
 use crate::campaign::{Work, threads};
 use crate::options::args::Format;
 use crate::options::changes::Changes;
@@ -21,6 +23,10 @@ use crate::options::plan::{Selection, Source};
 use crate::output::kafka_log::{self, KafkaLog};
 use crate::output::reruns;
 use crate::{Exit, Failure, guests, output};
+
+/// Shrinking leaves the mildest faults that still fail, so a change that outlasts them may not help the original run.
+const ADVICE_FOR_SHRUNK_RUN: &str = "The class and the fix apply to this shrunk run, whose faults are as mild as \
+                                     possible. For advice on your cluster, explain the original run.";
 
 /// Arguments of `sim explain`.
 #[derive(Debug, Args)]
@@ -115,6 +121,11 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
         false,
         &mut out,
     )?;
+    if plan.scenario.name.ends_with(SHRUNK_SUFFIX) && class::of(&explanation.result).is_some() {
+        let mut note = String::new();
+        text::details::rows(&mut note, "Note", [ADVICE_FOR_SHRUNK_RUN.to_owned()]);
+        write!(out, "{note}")?;
+    }
     write!(out, "{}", explanation.steps(&traces))?;
 
     let (needed, interrupted) = needed(&explanation, plan.schedule.faults.len(), args.jobs)?;

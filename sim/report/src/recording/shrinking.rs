@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use faultline_analysis::impact::{Cause, CauseId};
-use faultline_analysis::timeline::many;
 use faultline_analysis::timeline::topics::TopicNames;
+use faultline_analysis::timeline::{about, many};
 use faultline_record::record::RecordedViolation;
 use faultline_record::shrink::{Case, Robustness, Shrunk, Size};
 use faultline_scenario::Scenario;
@@ -122,7 +122,8 @@ pub struct Files {
     pub scenario: PathBuf,
 }
 
-/// JSON keys whose printed labels differ.
+/// JSON keys whose printed labels or values differ.
+const FAULT_PHASE: &str = "fault phase";
 const TOTAL_FAULT_TIME: &str = "faults last, together";
 const CHANGED_SETTINGS: &str = "settings not default";
 
@@ -139,7 +140,7 @@ impl ShrinkReport<'_> {
         let mut all = vec![
             ("faults", compare(|size| size.faults.to_string())),
             (TOTAL_FAULT_TIME, compare(|size| show_span(size.faulty))),
-            ("fault phase", compare(|size| show_span(size.phase))),
+            (FAULT_PHASE, compare(|size| show_span(size.phase))),
             ("hosts", compare(|size| size.hosts.to_string())),
         ];
         if scenario.has_cluster() {
@@ -168,12 +169,20 @@ impl ShrinkReport<'_> {
         // Replace the last row. In JSON its times include the warm-up, like `at_ns`; in text they count from the end of
         // the warm-up.
         rows.pop();
-        rows.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
-        for (key, [before, after]) in rows {
-            let name = match key {
-                TOTAL_FAULT_TIME => "total fault duration",
-                CHANGED_SETTINGS => "non-default settings",
-                other => other,
+        // A gate is evaluated when the run ends, so its time says nothing about the failure.
+        if !is_gate(&shrunk.broken.law) {
+            rows.push((
+                "violation at",
+                [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)],
+            ));
+        }
+        let sizes = [Size::of(before), Size::of(after)];
+        for (key, values) in rows {
+            let (name, [before, after]) = match key {
+                TOTAL_FAULT_TIME => ("total fault duration", sizes.each_ref().map(|size| about(size.faulty))),
+                FAULT_PHASE => (key, sizes.each_ref().map(|size| about(size.phase))),
+                CHANGED_SETTINGS => ("non-default settings", values),
+                _ => (key, values),
             };
             let _ = writeln!(out, "{name:<30}{before:>14}{after:>14}");
         }

@@ -144,7 +144,9 @@ struct Proof<'a> {
 impl Proof<'_> {
     fn decide(&self) -> Allowance {
         if self.allowed.is_empty() {
-            return refused("The run has none of the allowed bugs.");
+            return refused(
+                "No known bug excuses this failure: the simulated version has none of those that are allowed.",
+            );
         }
 
         let mut fixed = Vec::new();

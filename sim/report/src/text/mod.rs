@@ -78,12 +78,20 @@ pub fn short_header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> S
     format!("scenario   {} (seed {seeds})\n{}{}", scenario.name, set_up(scenario), instant_starts(scenario, schedule))
 }
 
+/// Formats `sites london, frankfurt`. A single site is not named, since an import makes its name up.
+pub fn sites(scenario: &Scenario) -> String {
+    match &scenario.topology.sites[..] {
+        [_] => "one site".to_owned(),
+        names => format!("sites {}", names.join(", ")),
+    }
+}
+
 fn set_up(scenario: &Scenario) -> String {
     let mut out = String::new();
     if !scenario.has_cluster() {
         let _ = writeln!(out, "sites      {}", scenario.topology.sites.join(", "));
     } else if scenario.cluster_name.is_empty() {
-        out.push_str(&cluster(scenario, &format!(", sites {}", scenario.topology.sites.join(", "))));
+        out.push_str(&cluster(scenario, &format!(", {}", sites(scenario))));
     } else {
         let _ = writeln!(out, "sites      {}", scenario.topology.sites.join(", "));
         for id in scenario.cluster_ids() {

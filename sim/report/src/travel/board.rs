@@ -210,7 +210,9 @@ impl Board {
             }
             if let Some((state, session)) = self.sessions.get(&who) {
                 let state = format!("{state:?}").to_lowercase();
-                let _ = writeln!(out, "  session      {name:<10} {session} {state}");
+                // This is the client's view, which ZooKeeper may have expired since.
+                let age = if self.paused.contains_key(&who) { ", as the process knew it before the pause" } else { "" };
+                let _ = writeln!(out, "  session      {name:<10} {session} {state}{age}");
             }
         }
     }

@@ -30,7 +30,7 @@ fn outputs(directory: &Path, ran: &Ran) -> BTreeMap<String, String> {
     let results: Vec<String> = results.into_values().collect();
     let mut summary: Value = serde_json::from_slice(&read("summary.json")).unwrap();
     summary["run_now"].take();
-    let report = ran.stdout.split_inclusive('\n').filter(|line| !line.contains(" run now in ")).collect();
+    let report = ran.stdout.split_inclusive('\n').filter(|line| !line.contains("this command ran ")).collect();
     all.extend(
         [("results", results.join("\n")), ("summary", summary.to_string()), ("report", report)]
             .map(|(name, text)| (name.to_owned(), text)),

@@ -57,6 +57,10 @@ fn outages(subject: &Subject, analysis: &Analysis, loss: Loss) -> Vec<Weakness> 
     let mut weaknesses = Vec::new();
     for ((fate, role), (affected, class, member)) in groups {
         let (problem, what) = match fate {
+            // "With one broker" would read as the size of the cluster.
+            Fate::Offline if loss == Loss::Broker => {
+                (Problem::Offline, affected.with_verb(subject, "goes", "go") + " offline with the loss of")
+            }
             Fate::Offline => (Problem::Offline, affected.with_verb(subject, "goes", "go") + " offline with"),
             _ => (Problem::BelowMinIsr, affected.with_verb(subject, "falls", "fall") + " below min ISR without"),
         };

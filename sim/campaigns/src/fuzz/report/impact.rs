@@ -343,11 +343,13 @@ impl<'a> Impacts<'a> {
         }
 
         if let Some(longest) = waived.iter().filter_map(|result| outage_outside(&result.more.marks)).max() {
+            let opening = if text.is_empty() { "That includes" } else { "That figure leaves out" };
             let _ = write!(
                 text,
-                " Allowed by --allow stranded-leader: stalls of up to {} in {} that cut a leader off from its followers.",
-                about(longest),
-                many(waived.len() as u64, self.one)
+                " {opening} {} that cut a leader off from its followers, and stalled writes for up to {}; --allow \
+                 stranded-leader accepts that.",
+                many(waived.len() as u64, self.one),
+                about(longest)
             );
         }
         text

@@ -235,7 +235,7 @@ pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str, verbose: bool) 
     };
     let _ = writeln!(
         out,
-        "{}: {}{of}, seeds {}, {} of virtual time, {} inputs",
+        "{}: {}{of}, seeds {}, {} of virtual time, {} messages and timers",
         spec.name,
         many(summary.cases, noun),
         spec.seeds(),
@@ -258,8 +258,8 @@ pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str, verbose: bool) 
         let peak = memory::peak().map_or_else(String::new, |bytes| format!(", peak memory {} MiB", bytes >> 20));
         let _ = writeln!(
             out,
-            "{} run now in {:.1} s: {:.1} {noun}s/s, {:.0} inputs/s{peak}",
-            speed.cases,
+            "this command ran {} in {:.1} s: {:.1} {noun}s/s, {:.0} messages and timers/s{peak}",
+            many(speed.cases, noun),
             speed.elapsed.as_secs_f64(),
             speed.per_second(speed.cases),
             speed.per_second(speed.inputs)

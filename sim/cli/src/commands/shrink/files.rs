@@ -18,6 +18,7 @@ use faultline_report::text::command::{name, quoted};
 use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
 
+use super::SHRUNK_SUFFIX;
 use super::input::ShrinkInput;
 use crate::options::kafka_jars::with_jars;
 use crate::{Failure, guests};
@@ -100,8 +101,8 @@ pub(super) fn write(given: &ShrinkInput, shrunk: &Shrunk, gate: &Gates, out: &De
     out.check_replaceable()?;
     let mut scenario = shrunk.case.scenario.clone();
     let name = &given.case.scenario.name;
-    if !name.ends_with("-min") {
-        scenario.name = format!("{}-min", name.get(..name.len().min(96)).unwrap_or(name));
+    if !name.ends_with(SHRUNK_SUFFIX) {
+        scenario.name = format!("{}{SHRUNK_SUFFIX}", name.get(..name.len().min(96)).unwrap_or(name));
     }
     scenario.description = format!("Shrunk from {}. It violates {}.", given.what, when(&shrunk.broken, &scenario));
     let seeds = shrunk.case.seeds;

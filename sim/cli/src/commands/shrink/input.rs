@@ -17,8 +17,8 @@ use faultline_report::result::gates::{Gates, OUTSIDE_GATE, is_gate};
 use faultline_scenario::fault::Fault;
 use faultline_scenario::{Scenario, Seeds, library};
 
-use super::ShrinkArgs;
 use super::files::Destination;
+use super::{SHRUNK_SUFFIX, ShrinkArgs};
 use crate::Failure;
 use crate::commands::replay::confirm;
 use crate::input::{self, replay_file};
@@ -87,7 +87,7 @@ impl ShrinkInput {
 
         let mut origin = file.as_ref().and_then(|file| file.origin.clone());
         // A built-in scenario has no real hosts, and the other kinds cannot be restored.
-        let is_own = library::find(scenario.name.trim_end_matches("-min")).is_err();
+        let is_own = library::find(scenario.name.trim_end_matches(SHRUNK_SUFFIX)).is_err();
         if origin.is_none() && is_own && scenario.others.is_empty() && scenario.guests.is_empty() {
             origin = Some(scenario.clone());
         }

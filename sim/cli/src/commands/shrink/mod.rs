@@ -41,6 +41,9 @@ use crate::options::invocation::Invocation;
 use crate::stopwatch::Stopwatch;
 use crate::{Exit, Failure, campaign, guests, output};
 
+/// The end of a shrunk scenario's name.
+pub(super) const SHRUNK_SUFFIX: &str = "-min";
+
 /// Arguments of `sim shrink`.
 #[derive(Debug, Args)]
 #[command(args = gate::of_one_run(), args = super::bridge::flags::<ShrinkOptions>())]

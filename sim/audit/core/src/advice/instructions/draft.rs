@@ -105,6 +105,7 @@ impl<'a> Draft<'a> {
             file: Some(self.name.to_owned()),
             line: lines[0].origin,
             text: lines.iter().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n"),
+            keeps_line: lines[0].origin.is_some_and(|number| original[number - 1] == lines[lines.len() - 1].text),
         };
         let all = self.lines.chunk_by(|a, b| a.origin.is_some() && a.origin == b.origin).map(edit);
         all.filter(|edit| edit.line.is_none_or(|number| original[number - 1] != edit.text)).collect()

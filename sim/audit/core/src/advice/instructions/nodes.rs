@@ -321,7 +321,7 @@ impl Writer<'_> {
             text += &format!("\nlog.dirs={}", directory.replace('\\', r"\\"));
         }
 
-        self.out.edits.push(Edit { file: Some(sibling(like.name, file).display().to_string()), line: None, text });
+        self.out.edits.push(Edit { file: Some(sibling(like.name, file).display().to_string()), ..Edit::note(text) });
         self.urgent_hazard(
             "Create a new node's file before the commands, and add your security and tuning properties to it.",
         );

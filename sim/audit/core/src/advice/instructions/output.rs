@@ -109,7 +109,10 @@ impl Instructions {
 fn folded(edits: &[Edit]) -> Vec<Edit> {
     let mut groups: Vec<(&Edit, Vec<&str>)> = Vec::new();
     for edit in edits {
-        let is_same = |other: &Edit| other.file.is_some() && (other.line, &other.text) == (edit.line, &edit.text);
+        let is_same = |other: &Edit| {
+            other.file.is_some()
+                && (other.line, &other.text, other.keeps_line) == (edit.line, &edit.text, edit.keeps_line)
+        };
         match groups.iter_mut().find(|(first, _)| is_same(first)).zip(edit.file.as_deref()) {
             Some(((_, files), file)) => files.push(file),
             None => groups.push((edit, Vec::from_iter(edit.file.as_deref()))),
@@ -141,12 +144,15 @@ pub struct Edit {
     pub line: Option<usize>,
     /// The new line or lines, or an instruction if there is no file.
     pub text: String,
+    /// Whether the last line of `text` is the old line, so that the edit only inserts.
+    #[serde(skip)]
+    pub keeps_line: bool,
 }
 
 impl Edit {
     /// Returns an instruction that belongs in none of the given files.
     pub fn note(text: String) -> Self {
-        Self { file: None, line: None, text }
+        Self { file: None, line: None, text, keeps_line: false }
     }
 }
 
@@ -157,9 +163,19 @@ impl fmt::Display for Edit {
         match (self.line, &lines[..]) {
             (Some(line), []) => write!(f, "{file}:{line}: delete the line"),
             (Some(line), [text]) => write!(f, "{file}:{line}: {text}"),
+            (Some(line), [new @ .., _]) if self.keeps_line => {
+                write!(f, "{file}:{line}: insert `{}` above this line", new.join("`, `"))
+            }
             (Some(line), _) => write!(f, "{file}:{line}: replace with the lines `{}`", lines.join("`, `")),
             (None, [text]) => write!(f, "{file}: add {text}"),
             (None, _) => write!(f, "{file}: create with the lines `{}`", lines.join("`, `")),
         }
     }
+}
+
+#[test]
+fn an_insertion_does_not_repeat_the_line_that_stays() {
+    let edit = |keeps_line| Edit { file: Some("k.yaml".into()), line: Some(7), text: "a: 1\nb: 2".into(), keeps_line };
+    assert_eq!(edit(true).to_string(), "k.yaml:7: insert `a: 1` above this line");
+    assert_eq!(edit(false).to_string(), "k.yaml:7: replace with the lines `a: 1`, `b: 2`");
 }
