@@ -267,7 +267,10 @@ impl Diagnosis<'_> {
                     "producer-stopped",
                     format!("{opening}, but its producer fell silent {after} after the failure began."),
                 )
-                .with_fix(format!("Keep sending after an error, or replace the producer. {COMMIT_LAST}"))
+                .with_fix(format!(
+                    "Find the error in its log. Retry or exit after it, and do not let an error handler skip the record. \
+                     {COMMIT_LAST}"
+                ))
             }
             Some(_) => {
                 let cause = "but their results never reached a broker. They expired in the producer, or the application dropped them";
