@@ -324,7 +324,10 @@ fn a_cluster_without_files_is_an_assumption_and_gets_no_verdict() {
 
     for input in ["--cluster east mm2.properties", "stored.yaml"] {
         let report = audit(root, &format!("{ONE_KILL} {input}"));
-        assert!(report.starts_with("GOAL MET  in 1 failure, if the assumptions below hold"), "{report}");
+        assert!(
+            report.starts_with("GOAL MET  in the one failure that it covers, if the assumptions below hold"),
+            "{report}"
+        );
         line_with(&report, &["GOAL MET", "no verdict on two"]);
         line_with(&report, &["Assumed", sentence]);
         assert!(!report.contains("two: Failures") && !report.contains("two: Set-up"), "{report}");

@@ -552,8 +552,19 @@ impl Deployment<'_> {
             let alone = || FIRST_CONTROLLER + at(controllers).unwrap_or_default();
             self.node_id(host, at(brokers).unwrap_or_else(alone))
         };
-        let listed: Vec<String> =
-            voters.iter().map(|host| format!("{}@{}:9093", number(host), self.machine(host))).collect();
+
+        // cp-ansible deploys a dynamic quorum (KIP-853) on request.
+        let mut variables = self.known.get(host).into_iter().flatten();
+        let is_dynamic = variables.any(|(name, value)| {
+            name == "kraft_dynamic_quorum_enabled"
+                && matches!(value.to_string().to_lowercase().as_str(), "true" | "yes" | "on" | "1")
+        });
+        let key = if is_dynamic { "controller.quorum.bootstrap.servers" } else { "controller.quorum.voters" };
+        let entry = |host: &&str| {
+            let address = format!("{}:9093", self.machine(host));
+            if is_dynamic { address } else { format!("{}@{address}", number(host)) }
+        };
+        let listed = Vec::from_iter(voters.iter().map(entry));
 
         let usual = match (role, voters.contains(&host)) {
             (Role::Broker, true) => "broker,controller",
@@ -563,7 +574,7 @@ impl Deployment<'_> {
         [
             ("process.roles", roles(host).unwrap_or_else(|| usual.to_owned())),
             ("node.id", number(host).to_string()),
-            ("controller.quorum.voters", listed.join(",")),
+            (key, listed.join(",")),
         ]
     }
 

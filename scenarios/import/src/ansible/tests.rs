@@ -103,6 +103,18 @@ fn an_inventory_alone_defines_the_hosts() {
 }
 
 #[test]
+fn cp_ansible_deploys_a_dynamic_quorum_on_request() {
+    for (enabled, initial_voters) in [("true", Some(3)), ("false", None)] {
+        let inventory = format!(
+            "all: {{vars: {{kraft_dynamic_quorum_enabled: {enabled}}}}}\n\
+             kafka_controller: {{hosts: {{c1: , c2: , c3: }}}}\nkafka_broker: {{hosts: {{b1: , b2: }}}}\n"
+        );
+        let quorum = read(&[("hosts.yml", &inventory)], &[]).unwrap().cluster.kafka.quorum.unwrap();
+        assert_eq!((quorum.controllers.len(), quorum.initial.map(|voters| voters.len())), (3, initial_voters));
+    }
+}
+
+#[test]
 fn clusters_of_one_inventory_stay_apart() {
     let inventory = "[zookeepers]\nm2\nm4\n[east]\nm1\nm2\n[east:vars]\nzookeeper=m2\n[west]\nm3\nm4\n[west:vars]\nzookeeper=m4\n\
                      [allbrokers:children]\neast\nwest\n[all:vars]\nkafkaVersion=2.8.1\nkafkaDefaultReplicationFactor=2\n";

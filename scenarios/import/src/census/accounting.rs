@@ -514,7 +514,9 @@ fn unapplied(found: &Stated<'_>, clusters: &[Scenario], census: &Census) -> Opti
     let values = imported(clusters, *setting);
     let fact = Fact::of_setting(key)?;
     let ranks = || values.iter().map(|value| fact.rank(value));
-    let problem = format!("this line sets `{property}` to {value}{owner}, but is not imported");
+    let problem = format!(
+        "this line sets `{property}` to {value}{owner}, but is in a form that is not imported, so it may not apply"
+    );
     let mut unread = Unread::new(found.place(), problem, found.remedy(key, value));
 
     let fits = fact != Fact::ReplicationFactor

@@ -240,7 +240,11 @@ fn cells(outcome: &Outcome, more: &MoreMetrics) -> [String; HEAD.len()] {
             (status, _) => more.marks.after(status),
         },
         outage(outcome),
-        more.read_outage_text(),
+        match (outcome.write_outage_ns, more.read_outage()) {
+            // No record waited for a consumer, which does not mean that reads worked.
+            (None, Some(Span::ZERO)) => "nothing to read".to_owned(),
+            _ => more.read_outage_text(),
+        },
         grouped(outcome.lost_records),
         outcome.availability_ppm.map_or_else(String::new, percent),
         outcome.recovery_ns.map_or_else(|| "never".to_owned(), about),

@@ -60,7 +60,10 @@ impl Report {
     fn met_headline(&self, marks: &str) -> String {
         let outcomes = self.clusters.iter().flat_map(|cluster| &cluster.matrix.outcomes);
         let partitions = many(self.clusters.iter().map(|cluster| cluster.subject.partitions()).sum(), "partition");
-        let covered = many(outcomes.filter(|outcome| outcome.meets_goal.is_some()).count() as u64, "failure");
+        let covered = match outcomes.filter(|outcome| outcome.meets_goal.is_some()).count() {
+            1 => "the one failure that it covers".to_owned(),
+            count => many(count as u64, "failure"),
+        };
         let has_topics = self.clusters.iter().all(|cluster| !cluster.subject.scenario.workload.named_topics.is_empty());
         let mut text = if has_topics { format!("for all {partitions} in {covered}") } else { format!("in {covered}") };
 
@@ -452,8 +455,9 @@ impl Cluster {
             let is_managed = self.subject.census.platform != Platform::SelfManaged;
             let limit = if is_managed { limit + "; the platform limits the timeouts" } else { limit };
             let tried = many(self.search.tried as u64, "variant");
+            let opening = if fixes.is_empty() { "None found:" } else { "Then audit again. As the cluster is now," };
             fixes.push(format!(
-                "None found: no change of settings, voters or brokers met the goal ({tried} simulated{limit})."
+                "{opening} no change of settings, voters or brokers met the goal ({tried} simulated{limit})."
             ));
         }
         fixes

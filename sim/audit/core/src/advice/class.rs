@@ -67,6 +67,7 @@ impl Reason {
             Self::Excess(Excess { domain: Some(_), .. }) => {
                 Some("`sim audit` searches for the changes that survive such a failure.")
             }
+            Self::Tolerable => Some("`sim audit` also tries several changes at once, and more servers."),
             Self::Client { has_better_gate: true, others_pass: true, .. } => {
                 Some("To leave out such clients, use --max-outage-outside.")
             }
@@ -297,7 +298,7 @@ pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
         ),
         Reason::Tolerable => (
             Class::Weakness,
-            "neither a lack of voters or replicas nor a cut-off client explains the failure".to_owned(),
+            "the cluster had enough voters and replicas for these faults, and no client was cut off".to_owned(),
         ),
     };
 

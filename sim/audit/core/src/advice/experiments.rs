@@ -14,11 +14,15 @@ use super::confirm::{TIMINGS, Variant};
 use super::figure::Figure;
 use super::search::Search;
 use super::tolerance::Failures;
+use crate::layout::Layout;
 
 /// Number of reruns that the reason takes: one counts the failed servers, and one leaves out some faults.
 const RUNS: u32 = 2;
 /// Factor by which they may exceed the events of a budget. A search may stop anywhere, but a class needs its reruns.
 const EVENTS_FACTOR: u64 = 4;
+
+const TWO_SITES: &str = "The brokers are in only two sites, so no min.insync.replicas keeps both every record and all \
+                         writes when one fails. Put brokers in a third site, or accept one of the two harms.";
 
 /// The result of the experiments.
 pub(super) struct Classified {
@@ -112,10 +116,20 @@ impl Search<'_> {
         // An operator's change of procedure is a change too.
         let no_change = classification.no_change.filter(|_| self.found.iter().all(|fix| !fix.unmet.is_empty()));
         let no_setting = match singles {
+            Singles::NonePasses(count) if !reason.is_excuse() && self.needs_third_site(missed) => {
+                Some(class::none_passes(count, Some(TWO_SITES)))
+            }
             Singles::NonePasses(count) => Some(class::none_passes(count, reason.next_step())),
             Singles::OnePasses | Singles::Untested(_) => None,
         };
         Ok((Classification { no_change, ..classification }, no_setting))
+    }
+
+    /// Returns whether a cluster with brokers in two sites lost records. A min ISR that makes both sites store each
+    /// record stops the writes when one fails, so no setting avoids both harms.
+    fn needs_third_site(&self, missed: &[Figure]) -> bool {
+        let scenario = &self.plan.scenario;
+        scenario.others.is_empty() && Layout::of(scenario).sites.len() == 2 && missed.contains(&Figure::LostRecords)
     }
 
     /// Returns a single setting with which the clients that stayed connected meet the limit on write outages.

@@ -221,7 +221,14 @@ impl<V: Verdict> Search<'_, V> {
 
         let targets = change.settings.iter().map(|setting| (Target::of(&setting.key, self.scenario).1, setting));
         let (repairs, settings) = (change.layout.clone(), targets.collect());
-        let transition = Transition { before: today.clone(), after, repairs, settings, unsimulated: 0 };
+        let transition = Transition {
+            before: today.clone(),
+            after,
+            repairs,
+            settings,
+            unsimulated: 0,
+            stand_ins: Default::default(),
+        };
         let mut steps = instructions::of_run(self.origin, self.scenario, &change, std::slice::from_ref(&transition));
         let after = transition.after;
         let confirmation = supervisor::parallel_wait(&after.scenario, &change.settings);

@@ -14,6 +14,7 @@ use super::sequence::Sequence;
 use super::sizes;
 use super::target::Client;
 use super::transition::created_with;
+use crate::sample::{STAND_IN, real_topic};
 
 /// The end of the key of each heartbeat interval.
 pub(super) const HEARTBEAT: &str = "heartbeat.interval.ms";
@@ -287,10 +288,31 @@ pub(super) fn instruction(change: &Change, scenario: &Scenario) -> String {
     let mut sentences = Vec::from_iter(change.sequence.iter().map(|sequence| sequence.text.clone()));
     sentences.extend(change.action.iter().map(|action| action.text.clone()));
     sentences.extend(change.throttle.map(sizes::throttle_instruction));
-    sentences.extend(crate::change::texts(&change.layout, scenario).into_iter().map(|text| text + "."));
+    sentences.extend(crate::change::texts(&real_layout(change), scenario).into_iter().map(|text| text + "."));
     if !change.settings.is_empty() {
         let phrases: Vec<&str> = change.settings.iter().map(|setting| setting.phrase.as_str()).collect();
         sentences.push(format!("Set {}.", phrases.join(" and ")));
     }
     sentences.join(" ")
+}
+
+/// Returns the changes of the layout with the names of the internal topics in place of their stand-ins. It leaves out
+/// those whose replication factor a setting of the change raises too.
+fn real_layout(change: &Change) -> Vec<crate::change::Change> {
+    let is_set = |name: &str| change.settings.iter().any(|setting| created_with(&setting.key) == Some(name));
+    let mut layout = change.layout.clone();
+    layout.retain_mut(|part| {
+        let crate::change::Change::TopicSetting { topics, key, .. } = part else { return true };
+        let mut real: Vec<String> = Vec::new();
+        for topic in &*topics {
+            let name = if topic.starts_with(STAND_IN) { real_topic(topic) } else { topic };
+            let is_stated = name != topic && *key == crate::change::FACTOR && is_set(name);
+            if !is_stated && !real.iter().any(|known| known == name) {
+                real.push(name.to_owned());
+            }
+        }
+        *topics = real;
+        !topics.is_empty()
+    });
+    layout
 }

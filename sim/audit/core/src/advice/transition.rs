@@ -12,6 +12,7 @@ use super::setting::{Change, Setting};
 use super::target::Target;
 use super::{Origin, cluster};
 use crate::change::{ASSIGNMENT, Change as Repair, FACTOR};
+use crate::sample::{STAND_IN, real_topic};
 use crate::subject::{OFFSETS, Role, Subject, TRANSACTIONS};
 
 /// The part of a change that concerns one cluster.
@@ -24,6 +25,8 @@ pub(super) struct Transition<'a> {
     pub(super) settings: Vec<(Target<'a>, &'a Setting)>,
     /// Number of changed topics that the run does not simulate.
     pub(super) unsimulated: usize,
+    /// The topics that exist only in a campaign's sample of the cluster.
+    pub(super) stand_ins: BTreeSet<String>,
 }
 
 impl<'a> Transition<'a> {
@@ -39,6 +42,7 @@ impl<'a> Transition<'a> {
         change: &'a Change,
     ) -> Result<Self, String> {
         let mut census = origin.census(original.cluster_id).cloned().unwrap_or_default();
+        let stand_ins = stand_ins(&original, &census);
         census.complete(&original);
         let before = Subject { scenario: original.clone(), ..Subject::new(&original, census) };
 
@@ -57,6 +61,7 @@ impl<'a> Transition<'a> {
         let (raised, mut repairs): (Vec<_>, Vec<_>) =
             repairs.into_iter().partition(|repair| matches!(repair, Repair::TopicSetting { key: FACTOR, .. }));
         repairs.extend(change.layout.iter().cloned().chain(raised));
+        add_real_topics(&mut repairs, &stand_ins, &before);
         let unsimulated = add_similar_topics(&mut repairs, &before);
 
         let mut after = Subject { scenario: configured.clone(), ..before.clone() };
@@ -68,7 +73,47 @@ impl<'a> Transition<'a> {
             after.apply(repair, &goal)?;
         }
         update_changed_topics(&mut after, &repairs)?;
-        Ok(Self { before, after, repairs, settings, unsimulated })
+        Ok(Self { before, after, repairs, settings, unsimulated, stand_ins })
+    }
+
+    /// Returns the same change without the stand-ins, which no command for the real cluster may name.
+    pub(super) fn without_stand_ins(&self) -> Self {
+        let [mut before, mut after] = [self.before.clone(), self.after.clone()];
+        for subject in [&mut before, &mut after] {
+            subject.census.topics.retain(|topic| !self.stand_ins.contains(&topic.name));
+        }
+
+        let mut repairs = self.repairs.clone();
+        for repair in &mut repairs {
+            if let Repair::TopicSetting { topics, .. } = repair {
+                topics.retain(|topic| !self.stand_ins.contains(topic));
+            }
+        }
+        let (settings, unsimulated) = (self.settings.clone(), self.unsimulated);
+        Self { before, after, repairs, settings, unsimulated, stand_ins: BTreeSet::new() }
+    }
+}
+
+/// Returns the topics of a scenario that stand for partitions of another topic in the user's own `census`.
+fn stand_ins(scenario: &Scenario, census: &Census) -> BTreeSet<String> {
+    let real = BTreeSet::from_iter(census.topics.iter().map(|topic| topic.name.as_str()));
+    let is_stand_in =
+        |name: &&String| name.starts_with(STAND_IN) || !real.contains(name.as_str()) && real.contains(real_topic(name));
+    scenario.workload.named_topics.iter().map(|topic| &topic.name).filter(is_stand_in).cloned().collect()
+}
+
+/// Extends each change of a stand-in to its real topic.
+fn add_real_topics(repairs: &mut [Repair], stand_ins: &BTreeSet<String>, subject: &Subject) {
+    for repair in repairs {
+        let Repair::TopicSetting { topics, key, .. } = repair else { continue };
+        let of_stand_ins = topics.iter().filter(|name| stand_ins.contains(*name));
+        for real in Vec::from_iter(of_stand_ins.filter_map(|name| subject.topic(real_topic(name)))) {
+            // The replicas of an internal topic that is not listed follow a property of the brokers.
+            let follows_property = *key == FACTOR && real.placement.is_empty() && Role::of(real) != Role::Data;
+            if !follows_property && !topics.contains(&real.name) {
+                topics.push(real.name.clone());
+            }
+        }
     }
 }
 

@@ -32,6 +32,19 @@ const COORDINATOR_PARTITIONS: u32 = 3;
 /// Prefix of an ordinary topic that has the placement of one of Kafka's own, which a scenario cannot assign.
 pub const STAND_IN: &str = "stand-in.";
 
+/// Returns the name from which a sample derives that of a topic. It may add [`STAND_IN`], and a suffix for a partition
+/// (`.p3`, `.like-p3`) or for a number of replicas and observers (`.rf2`, `.rf4.o1`).
+pub(crate) fn real_topic(sampled: &str) -> &str {
+    let mut name = sampled.strip_prefix(STAND_IN).unwrap_or(sampled);
+    for marks in [&[".o"][..], &[".rf", ".like-p", ".p"]] {
+        let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
+        if let Some(real) = marks.iter().find_map(|mark| stem.strip_suffix(mark)).filter(|_| stem != name) {
+            name = real;
+        }
+    }
+    name
+}
+
 /// The simulated part of a cluster.
 #[derive(Clone, Debug)]
 pub struct Sample {
@@ -283,4 +296,12 @@ fn representatives(subject: &Subject, analysis: &Analysis, targets: &BTreeSet<Br
         wanted.remove(&topics[member.topic].name) || is_new_class || is_data(member) && (is_small || is_new_leader)
     });
     all.into_iter().map(|(class, member)| (class, member.clone())).collect()
+}
+
+#[test]
+fn a_sampled_topic_leads_back_to_its_real_one() {
+    for suffix in ["", ".p3", ".like-p12", ".rf2", ".rf4.o1"] {
+        assert_eq!(real_topic(&format!("orders.v2{suffix}")), "orders.v2");
+        assert_eq!(real_topic(&format!("{STAND_IN}__consumer_offsets{suffix}")), "__consumer_offsets");
+    }
 }

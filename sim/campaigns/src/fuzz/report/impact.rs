@@ -317,7 +317,8 @@ impl<'a> Impacts<'a> {
             0 => format!("PASS  {all} met every invariant and gate, and no record was lost."),
             _ if allowed == self.results.len() => format!("PASS  {all} hit an allowed known bug."),
             _ => format!(
-                "PASS  {all} met every invariant and gate and lost no record, except {allowed} that hit an allowed known bug."
+                "PASS  {all} met every invariant and gate and lost no record, apart from {} that hit an allowed known bug.",
+                many(allowed as u64, self.one)
             ),
         };
 

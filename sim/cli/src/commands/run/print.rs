@@ -282,7 +282,7 @@ fn replay_context(flags: &RunFlags, gates: &Gates) -> file::Context {
 pub(crate) fn finish(run: Run, watcher: &mut dyn Observer) -> (Finished, Vec<Checkpoint>) {
     let mut checkpoints = Vec::new();
     let seconds = |at: Instant| (at - Instant::ZERO).as_ms() / 1_000;
-    let progress = ProgressLine::new(seconds(run.faults_end()), "virtual seconds or more");
+    let progress = ProgressLine::new(seconds(run.faults_end()), "virtual seconds simulated, not counting the recovery");
     let finished = run.finish(watcher, &mut |checkpoint| {
         progress.reached(seconds(checkpoint.at));
         checkpoints.push(checkpoint);

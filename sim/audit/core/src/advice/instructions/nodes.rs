@@ -132,7 +132,9 @@ impl Writer<'_> {
         let kafka = &self.before.0.cluster.kafka;
         let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|node| node.id);
         if controllers.chain(kafka.brokers.iter().map(|node| node.id)).any(|id| self.file_of(id).is_none()) {
-            self.note(format!("every node: list all controllers and {added} in {BOOTSTRAP}, and remove {VOTERS}"));
+            let is_dynamic = kafka.quorum.as_ref().is_some_and(|quorum| quorum.initial.is_some());
+            let removal = if is_dynamic { String::new() } else { format!(", and remove {VOTERS}") };
+            self.note(format!("every node: list all controllers and {added} in {BOOTSTRAP}{removal}"));
         }
         port
     }

@@ -29,7 +29,9 @@ pub(in crate::advice) fn of_run(
     let of_scenario = scenario_file::edits(origin, change, transitions);
     let mut all = Instructions::default();
     for transition in transitions {
-        let Transition { before, after, repairs, settings, unsimulated } = transition;
+        // A census can be large, so it is copied only where necessary.
+        let real = (!transition.stand_ins.is_empty()).then(|| transition.without_stand_ins());
+        let Transition { before, after, repairs, settings, unsimulated, .. } = real.as_ref().unwrap_or(transition);
         let real = [before, after].map(|subject| (&subject.scenario, &subject.census));
         let mut writer = Writer::new(real[0], real[1], repairs, origin);
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::tools::{THROTTLE, plan_with_observers};
-use faultline_scenario::census::{CensusTopic, Platform};
+use faultline_scenario::census::{Census, CensusTopic, Platform, REPLICATION_FACTOR};
 use faultline_scenario::not_simulated::CONSTRAINTS;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::id::BrokerId;
@@ -24,6 +24,11 @@ fn topic_name(resource: &Node) -> Option<&str> {
     }
     let name = find(resource, &["spec", "topicName"]).or_else(|| find(resource, &["metadata", "name"]))?;
     name.scalar()
+}
+
+/// Returns whether the import has assumed the topics' replication factor.
+fn guesses_factor(census: &Census) -> bool {
+    census.settled_by.values().any(|keys| keys.contains(REPLICATION_FACTOR))
 }
 
 impl Writer<'_> {
@@ -92,8 +97,14 @@ impl Writer<'_> {
         }
     }
 
-    /// Keeps `spec.replicas` of `KafkaTopic` resources in step with the reassignment.
+    /// Keeps `spec.replicas` of `KafkaTopic` resources in step with the reassignment. Topics that no file describes are
+    /// assumed to have the brokers' default, so that is raised for them.
     pub(super) fn set_declared_factor(&mut self, topics: &[String], value: &str) {
+        let own = self.origin.census(self.before.0.cluster_id);
+        if own.is_some_and(guesses_factor) && topics.iter().any(|name| !CensusTopic::is_internal(name)) {
+            self.set_default_factor(value);
+        }
+
         // Cruise Control reassigns a topic as soon as its resource changes.
         let topics = self.without_left_out(topics);
         if self.set_in_resources(&topics, &["spec", "replicas"], value).len() < topics.len() {
