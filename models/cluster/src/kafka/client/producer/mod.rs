@@ -317,6 +317,10 @@ impl KafkaProducer {
             NetworkEvent::Metadata { changed, .. } => {
                 self.accumulator.grow(self.network.metadata.partition_count() as usize);
                 self.after_lookup(ctx);
+                // `waitOnMetadata` asks again until a response has the partition, which a lagging broker may omit.
+                if self.blocked.is_some_and(|it| !it.for_memory && !self.network.metadata.lists(it.partition)) {
+                    self.network.request_update();
+                }
                 for partition in changed {
                     if self.accumulator.is_placed(partition) {
                         self.place(ctx, partition);

@@ -132,7 +132,11 @@ impl QuorumController {
 
     /// `handleDirectoriesOffline`: replicas that are newly reported offline leave their ISRs and lose leadership.
     pub(super) fn after_log_dir_failure(&self, broker: BrokerId, offline: &[TopicPartition]) -> Vec<Record> {
-        let new: ChunkedSet<_> = offline.iter().copied().filter(|id| !self.image().is_offline(broker, *id)).collect();
+        let image = self.image();
+        // The broker may not know yet that a reassignment or a deletion has removed its replica.
+        let is_replica = |id| image.partition(id).is_some_and(|partition| partition.replicas.contains(&broker));
+        let new: ChunkedSet<_> =
+            offline.iter().copied().filter(|id| is_replica(*id) && !image.is_offline(broker, *id)).collect();
         if new.is_empty() {
             return Vec::new();
         }

@@ -269,3 +269,14 @@ fn a_shutdown_that_also_reports_a_failed_directory_changes_the_partition_twice()
     assert!(!after.isr.contains(&leader));
     assert_eq!((after.leader_epoch, after.partition_epoch), (before.leader_epoch + 2, before.partition_epoch + 2));
 }
+
+#[test]
+fn a_failed_replica_that_is_no_longer_assigned_is_not_recorded() {
+    let mut cluster = cluster("4.4.0");
+    let removed = TopicPartition { topic: Topic(1), partition: 0 };
+    let mut beat = cluster.beating.remove(&1).expect("it has joined");
+    beat.offline_replicas = vec![FIRST, removed];
+    cluster.ask(Request::BrokerHeartbeat(beat));
+
+    assert_eq!([FIRST, removed].map(|partition| cluster.metadata().is_offline(BrokerId(1), partition)), [true, false]);
+}
