@@ -29,8 +29,8 @@ use crate::timeline::metadata::Change;
 /// A reader that has been late for this long is not just working off a burst.
 const LASTING_DELAY: Span = Span::from_secs(20);
 
-/// A test of whether a consumer's application has read a record of a partition in another cluster.
-pub(super) type HasRead<'a> = &'a dyn Fn(ProcessId, TopicPartition, ValueId) -> bool;
+/// A test of whether a record was read, or counts as skipped, in another cluster of a consumer's application.
+pub(super) type IsAccountedFor<'a> = &'a dyn Fn(ProcessId, TopicPartition, ValueId) -> bool;
 
 /// Follows every reader's position in every partition.
 #[derive(Clone, Debug)]
@@ -490,7 +490,7 @@ impl Reads {
         mut self,
         now: Instant,
         losses: &Losses,
-        has_read: HasRead<'_>,
+        is_accounted_for: IsAccountedFor<'_>,
         state: &State,
     ) -> (Vec<ReadStall>, Vec<Skip>, Vec<TypedCause>) {
         let mut skips = Vec::new();
@@ -498,7 +498,8 @@ impl Reads {
             let reader = &self.readers[index];
             let log = losses.readable_log(partition);
             let consumer = cursor.consumer;
-            let is_due = |value: ValueId| !losses.ledger().is_void(value) && !has_read(consumer, partition, value);
+            let is_due =
+                |value: ValueId| !losses.ledger().is_void(value) && !is_accounted_for(consumer, partition, value);
             if let Some((_, since)) =
                 self.logs.get(partition).and_then(|it| it.unread(partition, cursor.unread, losses))
             {

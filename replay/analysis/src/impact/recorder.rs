@@ -33,7 +33,7 @@ use super::mirrors::Flow;
 use super::obstacle::Obstacle;
 use super::open::WorkloadEnd;
 use super::parts::{CauseTable, TypedCause};
-use super::reads::{HasRead, Reads};
+use super::reads::{IsAccountedFor, Reads};
 use super::records::{Account, RecordLedger};
 use super::served::Review;
 use super::sizes::SizeLog;
@@ -381,12 +381,12 @@ impl Recorder {
         let survival = super::downstream_loss::add(&logs, &self.mirrors, &mut impact, &mut causes);
         super::mirrors::add_duplicates(&logs, &self.mirrors, now, &mut impact, &mut causes);
         causes.append(&mut account.causes);
-        let has_read = |consumer, partition, value| {
-            self.records.as_ref().is_some_and(|records| records.has_read(&account, consumer, partition, value))
+        let is_accounted_for = |consumer, partition, value| {
+            self.records.as_ref().is_some_and(|records| records.is_accounted_for(&account, consumer, partition, value))
         };
         let longest_reads = (0..)
             .zip(parts)
-            .filter_map(|(index, it)| it.finish(now, results_of(index), &has_read, &mut impact, &mut causes));
+            .filter_map(|(index, it)| it.finish(now, results_of(index), &is_accounted_for, &mut impact, &mut causes));
         let longest_read = longest_reads.max_by_key(|(delay, _)| *delay).map(|(_, cause)| cause);
         // A reader that retention overtook has the same cause, with more detail.
         if causes.iter().all(|cause| cause.id != CauseId::Retention) {
@@ -662,7 +662,7 @@ impl Cluster {
         mut self,
         now: Instant,
         checks: &CheckResults,
-        has_read: HasRead<'_>,
+        is_accounted_for: IsAccountedFor<'_>,
         impact: &mut Impact,
         found: &mut Vec<TypedCause>,
     ) -> Option<(Span, TypedCause)> {
@@ -746,7 +746,7 @@ impl Cluster {
         causes.extend(rolled_back_behind(checks, state));
         impact.losses.extend(losses);
         impact.reread_records += self.reads.reread();
-        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), has_read, state);
+        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), is_accounted_for, state);
         let first_read = read_causes.iter().find(|cause| cause.explains == Symptom::ConsumerDelay);
         let first_read = first_read.map(|cause| TypedCause { cluster: self.id, ..cause.clone() });
         let longest_read = read_stalls.iter().map(|stall| stall.delay).max().zip(first_read);

@@ -256,7 +256,10 @@ pub(super) fn check_failover(question: &Question, answer: &Answer) -> Checked {
     ensure!(consumer.contains("=earliest") || !settings.contains("=earliest"), "the default is `latest`: {settings}");
 
     let moved: &Value = &answer.summary()["moves"][0];
-    ensure!(moved["skipped"] == skipped && moved["reread"] == reread, "{skipped} skipped, {reread} reread: {moved}");
+    // A consumer with `latest` may also skip the first records of an added partition, before it moves.
+    let at_source = answer.of_type("skip").filter(|skip| skip["cluster"] == 0);
+    let by_move = skipped.saturating_sub(at_source.map(|skip| number(&skip["records"])).sum());
+    ensure!(moved["skipped"] == by_move && moved["reread"] == reread, "{by_move} skipped, {reread} reread: {moved}");
     ensure!(answer.figure("skipped_records") == skipped, "{skipped} were skipped: {}", answer.headline());
     let [lost, copies, everywhere] = ["lost_records", "lost_copies", "lost_everywhere"].map(|name| answer.figure(name));
     ensure!(everywhere <= unmirrored, "{unmirrored} have no copy: {}", answer.headline());

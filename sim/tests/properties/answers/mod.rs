@@ -81,6 +81,14 @@ fn answers_about_mirrors_match_the_observations() {
 }
 
 #[test]
+fn answers_about_mirrors_hold_for_added_partitions() {
+    // The mirror restarts just as its target gets the partitions, and a broker's metadata still lacks them.
+    fuzz(25..26, mirrors::question, &[("mirror-lag", mirrors::check_lag)]);
+    // The group skips their first records, fails over, and passes the copies of those too.
+    fuzz(28..29, mirrors::question, &[("failover", mirrors::check_failover)]);
+}
+
+#[test]
 fn answers_about_probes_follow_from_their_timers() {
     let properties: [Property; 5] = [
         ("probes", probes::check),

@@ -52,6 +52,8 @@ pub(in crate::impact) struct Account {
     /// Records that were read again at a new offset.
     pub(in crate::impact) reread: u64,
     read: BTreeSet<(Application, RecordId)>,
+    /// The records that an application skipped before it moved, with the cluster that counts them.
+    skipped_at_home: BTreeMap<(Application, RecordId), ClusterId>,
 }
 
 /// The time that an application spent in a cluster after a move.
@@ -66,16 +68,18 @@ struct Stay<'a> {
 }
 
 impl RecordLedger {
-    /// Returns whether a consumer's application has read a record in any cluster.
-    pub(in crate::impact) fn has_read(
+    /// Returns whether a consumer's application has read a record in any cluster, or another cluster counts it as
+    /// skipped.
+    pub(in crate::impact) fn is_accounted_for(
         &self,
         account: &Account,
         consumer: ProcessId,
         partition: TopicPartition,
         value: ValueId,
     ) -> bool {
-        let record = self.identify(self.cluster_of(consumer), partition.topic, value);
-        account.read.contains(&(self.applications.of(consumer), record))
+        let cluster = self.cluster_of(consumer);
+        let key = (self.applications.of(consumer), self.identify(cluster, partition.topic, value));
+        account.read.contains(&key) || account.skipped_at_home.get(&key).is_some_and(|home| *home != cluster)
     }
 
     /// Settles the moves of a finished run. `clusters` has the state and the logs of each cluster, by id.
@@ -104,7 +108,13 @@ impl RecordLedger {
             let mut skips: BTreeMap<TopicPartition, Skip> = BTreeMap::new();
             for (record, copies) in &copies {
                 let key = (stay.application, *record);
-                if account.read.contains(&key) || !self.is_due(stay, copies) || counted.contains(&key) {
+                if account.read.contains(&key) {
+                    continue;
+                }
+                if self.is_skipped_at_home(stay, copies, clusters) {
+                    account.skipped_at_home.insert(key, stay.home);
+                }
+                if !self.is_due(stay, copies) || counted.contains(&key) {
                     continue;
                 }
                 let passed = Vec::from_iter(copies.iter().filter_map(|copy| self.passing(stay, copy, clusters)));
@@ -233,6 +243,16 @@ impl RecordLedger {
         };
         original.cluster != stay.home
             || original.offset.map_or(original.at >= passed.since, |offset| offset >= passed.first)
+    }
+
+    /// Returns whether the cluster in which an application began counts an unread record as skipped.
+    fn is_skipped_at_home(&self, stay: &Stay<'_>, copies: &[&Arrival], clusters: &[(&State, &Losses)]) -> bool {
+        let original = copies.iter().find(|copy| !copy.is_copy && copy.cluster == stay.home);
+        let Some((original, offset, passed)) = original.and_then(|it| self.passing(stay, it, clusters)) else {
+            return false;
+        };
+        let home = &clusters[usize::from(stay.home.0)].0.scenario.workload;
+        offset >= passed.first || original.partition.partition >= home.partitions_of(original.partition.topic)
     }
 
     /// Returns a copy with its offset, if it is in its log and the application has moved past it.
