@@ -124,7 +124,7 @@ impl Question {
     }
 
     /// Returns the program, set not to search for fixes.
-    pub(super) fn program(&self) -> Command {
+    pub(crate) fn program(&self) -> Command {
         self.prepare(env::var_os("ANSWERS_PROGRAM").map_or_else(program, Command::new))
     }
 

@@ -4,6 +4,7 @@
 //! commands to the cluster, and repeats the command. `PROPERTY_SEEDS` selects the cases, and `ANSWERS_PROGRAM` another
 //! build of `sim`. A counterexample keeps its files, from before and after the fix.
 
+mod campaigns;
 mod checks;
 mod deployment;
 mod figures;

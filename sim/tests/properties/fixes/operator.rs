@@ -71,7 +71,8 @@ pub(super) fn flags(fix: &Value) -> Result<Vec<String>, String> {
     split(code.unwrap_or_default())
 }
 
-fn follow_instructions(deployment: &mut Deployment, fix: &Value) -> Result<(), Obstacle> {
+/// Makes a fix's edits, and runs its commands.
+pub(super) fn follow_instructions(deployment: &mut Deployment, fix: &Value) -> Result<(), Obstacle> {
     for field in ["edits", "commands", "rollback", "hazards", "needs"] {
         if !fix[field].is_array() {
             return Err(format!("the fix has no list `{field}`").into());
