@@ -182,6 +182,7 @@ impl ReplicaManager {
             next = session.next_dirty(tp, &mut near);
             let Some(known) = session.partitions.get_mut(tp) else { continue };
             check_metadata(known, cache, fetches_by_id);
+            known.segment = self.partitions.get(tp).and_then(|it| it.log.segments().base_of(known.fetch.fetch_offset));
             let known = *known;
 
             let mut read = self.read_one(ctx.now, cache, reader, &known, &mut collected);
@@ -313,8 +314,7 @@ impl ReplicaManager {
             read.detail = None;
             read.is_cut = false;
         } else if read.error.is_none() {
-            let offset = known.fetch.fetch_offset;
-            read.is_away_from_end = partition.is_away_from_end(offset, &read, replica.is_some(), &self.shared);
+            read.is_away_from_end = partition.is_away_from_end(known, &read, replica.is_some(), &self.shared);
         }
 
         if read.is_cut {

@@ -239,6 +239,10 @@ impl Partition {
         }
         self.log.prepare_append(&batch, detail);
         if let Some(rolled_at) = self.log.append(batch, limits) {
+            // A consumer that waits for more bytes may now be in an older segment.
+            if role == ReplicaRole::Leader {
+                self.notify_sessions(&mut shared.sessions, Wake::Everyone);
+            }
             shared.storage.flush_log(ctx, self, rolled_at, FlushWaiter::None);
         }
         Ok(self.is_flush_due(shared))
@@ -350,6 +354,10 @@ impl Partition {
         let log_end = self.log.log_end();
         let Some(remote) = self.remotes.iter_mut().find(|remote| remote.id == follower) else { return };
         let before = remote.log_end;
+        // A late fetch of an old session moves the position back, and the next one of the current session restores it.
+        if let Some(session) = remote.quiet_in {
+            shared.sessions.note(session, self.id, Wake::Nobody);
+        }
         remote.settle(&shared.sessions, log_end);
         remote.on_fetch(shared.clocks(ctx), offset, log_end);
         remote.log_start = fetch.log_start_offset;

@@ -325,16 +325,28 @@ impl Partition {
         Read { high_watermark, log_start, diverging, records, is_cut, stable, detail, ..Read::default() }
     }
 
-    /// Returns whether a fetch from `offset` is answered without waiting for data: it lies beyond what its reader may see,
-    /// or in an older segment (case F of `DelayedFetch.tryComplete`).
-    pub(super) fn is_away_from_end(&self, offset: u64, read: &Read, is_follower: bool, shared: &Shared) -> bool {
+    /// Returns whether a fetch is answered without waiting for data: it lies beyond what its reader may see, or in an
+    /// older segment (case F of `DelayedFetch.tryComplete`).
+    pub(super) fn is_away_from_end(
+        &self,
+        known: &SessionPartition,
+        read: &Read,
+        is_follower: bool,
+        shared: &Shared,
+    ) -> bool {
+        let offset = known.fetch.fetch_offset;
         let visible = read.stable.as_ref().map_or(read.high_watermark, |stable| stable.last_stable_offset);
         let end = if is_follower { self.log.log_end() } else { visible };
         if offset > end && shared.answers_readers_ahead {
             // Kafka resolves the offset to the start of its batch (`LocalLog.convertToOffsetMetadataOrThrow`).
             return self.log.batch_start(offset) > end;
         }
-        offset != end && self.log.segments().index_of(offset) != self.log.segments().index_of(end)
+        let segments = self.log.segments();
+        // A fetch that waited at the log end stays in the segment that was active then.
+        let has_rolled = offset < end && known.segment.is_some_and(|base| Some(base) < segments.base_of(offset));
+        // Kafka has already begun the segment that follows a closed one.
+        let is_end_in_next = offset < end && end == self.log.log_end() && segments.is_active_closed();
+        has_rolled || is_end_in_next || offset != end && segments.index_of(offset) != segments.index_of(end)
     }
 
     /// Returns whether fetcher and leader have nothing to exchange until the partition changes.

@@ -32,13 +32,16 @@ pub(super) struct SessionPartition {
     pub(super) is_resolved: bool,
     /// The error with which `KafkaApis` kept the partition out of the current fetch.
     pub(super) refusal: Option<ErrorCode>,
+    /// Base offset of the segment in which the position was when the fetch arrived. At the log end, that is the active
+    /// segment, even if the next batch begins another.
+    pub(super) segment: Option<u64>,
     /// Position in the order in which the partitions share a response's size limit.
     turn: u64,
 }
 
 impl SessionPartition {
     fn new(fetch: FetchPartition, turn: u64) -> Self {
-        Self { fetch, last_sent: None, is_resolved: false, refusal: None, turn }
+        Self { fetch, last_sent: None, is_resolved: false, refusal: None, segment: None, turn }
     }
 }
 

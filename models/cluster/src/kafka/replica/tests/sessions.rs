@@ -123,3 +123,49 @@ fn partitions_take_turns_in_responses_that_cannot_hold_them_all() {
     }
     assert_eq!(served, [0, 0, 1, 2, 0], "a full fetch leaves the order as it is");
 }
+
+/// Returns a position in [`P0`].
+fn position(fetch_offset: u64) -> FetchPartition {
+    FetchPartition {
+        partition: P0,
+        current_leader_epoch: None,
+        fetch_offset,
+        last_fetched_epoch: None,
+        log_start_offset: 0,
+        max_bytes: 1_000,
+        topic_id: Default::default(),
+    }
+}
+
+#[test]
+fn the_current_session_restores_a_position_that_a_late_fetch_has_moved_back() {
+    let mut cluster = Cluster::led_by_0(|_| {});
+    cluster.run_ms(1_000);
+    cluster.harness.hold(0, 1);
+    cluster.produce(0, Acks::Leader, 2);
+    cluster.run_ms(1_000);
+    assert_eq!(cluster.ends(0), (2, 0), "only broker 2 has the records");
+
+    cluster.ask(0, full_fetch(Some(BrokerId(2)), vec![position(0)]));
+    cluster.harness.release(0, 1);
+    cluster.run_ms(2_000);
+    assert_eq!(cluster.ends(0), (2, 2));
+}
+
+#[test]
+fn a_new_segment_ends_the_wait_for_more_bytes() {
+    // A batch has 100 bytes.
+    for (segment_bytes, is_answered) in [(150, true), (250, false)] {
+        let mut cluster = Cluster::led_by_0(|config| config.log_segment_bytes = segment_bytes);
+        cluster.produce(0, Acks::Leader, 1);
+        cluster.run_ms(1_000);
+
+        let Request::Fetch(request) = full_fetch(None, vec![position(1)]) else { unreachable!() };
+        cluster.ask(0, Request::Fetch(Box::new(FetchRequest { min_bytes: 1_000, ..*request })));
+        cluster.produce(0, Acks::Leader, 1);
+        cluster.run_ms(200);
+        assert_eq!(cluster.ends(0), (2, 2));
+        let is_fetch = |answer: &Response| matches!(answer, Response::Fetch(_));
+        assert_eq!(cluster.harness.process(0).answers.iter().any(is_fetch), is_answered, "{segment_bytes} bytes");
+    }
+}

@@ -121,10 +121,13 @@ final class ReplicaStates {
     }
   }
 
-  private void update(TopicPartition id, State model) {
+  private void update(TopicPartition id, State model) throws IOException {
     State before = replicas.getOrDefault(id, UNKNOWN).model;
     refreshAfterTruncation(id, before);
     State real = ofKafka(id);
+    if (hasRoundedHighWatermark(id, model, real)) {
+      checks.abandon("after a high watermark inside a batch");
+    }
     compareChange("role", id, before.role, model.role, real.role);
     compareChange("ISR", id, before.isr, model.isr, real.isr);
     String kind = before == ABSENT ? "offsets of a new or loaded log" : "offsets of a log";
@@ -133,6 +136,22 @@ final class ReplicaStates {
     Partition partition = kafka.partition(id);
     replicas.put(
         id, new Compared(model, partition, partition == null ? null : partition.partitionState()));
+  }
+
+  /**
+   * Returns whether Kafka has moved the high watermark back to the start of its batch. Only the
+   * checkpoint of an earlier log puts it inside a batch.
+   */
+  private boolean hasRoundedHighWatermark(TopicPartition id, State model, State real)
+      throws IOException {
+    if (model == ABSENT
+        || real == ABSENT
+        || real.offsets.highWatermark >= model.offsets.highWatermark) {
+      return false;
+    }
+    UnifiedLog log = kafka.partition(id).localLogOrException();
+    long batchStart = log.maybeConvertToOffsetMetadata(model.offsets.highWatermark).messageOffset;
+    return real.offsets.highWatermark == batchStart;
   }
 
   /** Kafka corrects the last stable offset of a truncated log only with its next high watermark. */
