@@ -11,7 +11,7 @@ use faultline_cluster::node::Node;
 use faultline_run::run::Run;
 use faultline_scenario::swarm::{Case, Profile};
 use faultline_types::id::ProcessId;
-use faultline_types::process::Input;
+use faultline_types::process::{Effect, Input};
 use faultline_types::time::Instant;
 use lockstep::{Lines, Recorder, Step};
 use serde::Serialize;
@@ -34,6 +34,8 @@ struct Line {
     broker: ProcessId,
     input: Vec<Entry>,
     answers: Vec<Value>,
+    /// Whether the step ends the process, as a failed write to its only disk does.
+    exits: bool,
 }
 
 #[derive(Debug)]
@@ -63,7 +65,8 @@ impl Recorder for Groups {
         let input = journal.take();
         let answers = answers::of(step.effects);
         if !input.is_empty() || !answers.is_empty() {
-            lines.push(&Line { at: step.at, now: step.now, wall: step.wall, broker: step.id, input, answers });
+            let exits = step.effects.iter().any(|effect| matches!(effect, Effect::Exit { .. }));
+            lines.push(&Line { at: step.at, now: step.now, wall: step.wall, broker: step.id, input, answers, exits });
         }
     }
 }

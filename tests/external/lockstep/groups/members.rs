@@ -23,11 +23,12 @@ pub(crate) fn adapt(case: &mut Case) {
     add_group(case, &mut random);
     add_faults(case, &mut random);
 
-    // The adapter does not run Kafka's expiry of offsets.
+    // The adapter does not run Kafka's expiry of offsets, and a slow recovery outlasts the default interval.
+    const DAY_MS: u64 = 86_400_000;
     let default = BrokerConfig::default();
     for broker in &mut Arc::make_mut(&mut case.scenario).cluster.kafka.brokers {
         broker.config.offsets_retention_minutes = default.offsets_retention_minutes;
-        broker.config.offsets_retention_check_interval_ms = default.offsets_retention_check_interval_ms;
+        broker.config.offsets_retention_check_interval_ms = DAY_MS;
     }
 }
 

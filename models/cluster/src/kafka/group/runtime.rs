@@ -112,6 +112,13 @@ pub(super) struct Runtime {
 }
 
 impl Runtime {
+    /// Returns the last append to a partition that is in its log, and has neither been committed nor failed.
+    fn newest_pending(&self, partition: u16) -> Option<u64> {
+        let watched = self.watched.iter().filter(|write| write.partition == partition).map(|write| write.append);
+        let unreported = self.unreported.iter().filter(|(_, (of, _))| *of == partition).map(|(append, _)| *append);
+        watched.chain(unreported).max()
+    }
+
     pub(super) fn new(config: &BrokerConfig, rules: Rules, thread_delay: Span) -> Self {
         // The adaptive linger time, -1, ends when the coordinator is idle, which in the model is at once.
         let linger =
@@ -309,7 +316,13 @@ impl GroupCoordinator {
     pub(super) fn release(&mut self, host: &mut Host<'_, '_>, append: u64, error: ErrorCode) {
         let Some(runtime) = &mut self.appends.runtime else { return };
         runtime.unreported.remove(&append);
-        runtime.newest.retain(|_, newest| *newest != append);
+        if let Some((&partition, _)) = runtime.newest.iter().find(|(_, newest)| **newest == append) {
+            // After a failed write, responses still wait for the earlier ones that are not committed.
+            match runtime.newest_pending(partition).filter(|earlier| error != ErrorCode::None && *earlier < append) {
+                Some(earlier) => runtime.newest.insert(partition, earlier),
+                None => runtime.newest.remove(&partition),
+            };
+        }
         let released: VecDeque<Waiting>;
         (released, runtime.waiting) = runtime.waiting.drain(..).partition(|waiting| waiting.append == append);
         // A write fails only if the broker has lost the partition's leadership or its disk.
@@ -352,10 +365,9 @@ impl GroupCoordinator {
             (Reply::ConsumerHeartbeat(_), error) => GroupResponse::ConsumerHeartbeat(Err(error)),
             (Reply::Parked | Reply::ForgottenJoin | Reply::ForgottenSync, ErrorCode::None) => return,
             (Reply::Parked, error) => return self.fail_parked(host, origin, &group, error),
-            (Reply::SessionExpiry(member), ErrorCode::CoordinatorNotAvailable) => {
-                return self.retry_session_expiry(host, &group, member);
-            }
-            (Reply::SessionExpiry(_), _) => return,
+            (Reply::SessionExpiry(_), ErrorCode::None) => return,
+            // The timer sees the log's own error, so it also retries one that a client would get as NOT_COORDINATOR.
+            (Reply::SessionExpiry(member), _) => return self.retry_session_expiry(host, &group, member),
             (Reply::ForgottenJoin, error) => GroupResponse::Join(Err(JoinRefused { error, member: None })),
             (Reply::ForgottenSync, error) => GroupResponse::Sync(Err(error)),
             (Reply::TransactionalCommit, error) => {

@@ -181,7 +181,7 @@ impl GroupCoordinator {
         }
     }
 
-    /// Repeats an expiry whose write has timed out. The retry has the key of the session's timer, so it cuts the new
+    /// Repeats an expiry whose write has failed. The retry has the key of the session's timer, so it cuts the new
     /// session short if the member has rejoined meanwhile (`CoordinatorTimer.schedule`).
     pub(super) fn retry_session_expiry(&mut self, host: &Host<'_, '_>, name: &Group, id: MemberId) {
         if let Some(group) = self.groups.get_mut(name).and_then(|group| group.consumer.as_mut())

@@ -427,6 +427,34 @@ fn a_member_whose_record_the_log_refuses_has_not_joined() {
 }
 
 #[test]
+fn after_a_refused_write_a_response_still_waits_for_an_earlier_one() {
+    let mut cluster = Cluster::of_release("4.4");
+    let epoch = cluster.beat(0, A, 0, &[]).member_epoch;
+    cluster.beat(0, A, epoch, &partitions());
+
+    cluster.harness.hold(0, 1);
+    let GroupRequest::Commit(mut offsets) = commit(A, &partitions()) else { unreachable!() };
+    offsets.membership.generation = epoch;
+    assert_eq!(cluster.answer(0, GroupRequest::Commit(offsets)), None, "the follower lacks its record");
+
+    cluster.harness.disk_mut(0).failing = Some(faultline_types::process::DiskError::Io);
+    assert!(cluster.answer(0, full_heartbeat(B, 0, &[])).is_some(), "the log refuses it at once");
+    assert_eq!(cluster.answer(0, full_heartbeat(A, epoch, &partitions())), None);
+}
+
+#[test]
+fn an_expiry_that_the_log_refuses_is_repeated() {
+    let mut cluster = Cluster::of_release("4.4");
+    cluster.beat(0, A, 0, &[]);
+    cluster.run_secs(40);
+
+    cluster.harness.disk_mut(0).failing = Some(faultline_types::process::DiskError::Io);
+    cluster.run_secs(7);
+    let removals = cluster.seen(|_, what| matches!(what, Observation::MemberRemoved { .. }).then_some(()));
+    assert!(removals.len() > 1, "{} attempts", removals.len());
+}
+
+#[test]
 fn with_the_fix_a_static_leader_rebalances_if_a_partition_lacks_an_owner_at_its_sync() {
     let error = |assigned: &[TopicPartition]| {
         let mut cluster = Cluster::joined("3.9");

@@ -75,11 +75,15 @@ final class Broker {
     clock.set(step.get("now").asLong(), step.get("wall").asLong());
     // A timeout that the model lacks must show. But an overdue timer races with the other inputs
     // after a pause, and then Kafka's timers wait for the model's.
-    if (modelTimer > clock.nanoseconds()) {
+    // The model may have set that timer only after its last input was recorded.
+    long timerAfterInput = step.get("input").path(0).path("timer").asLong(Long.MAX_VALUE);
+    if (Math.min(modelTimer, timerAfterInput) > clock.nanoseconds()) {
       kafka.runTimers();
     }
 
-    Errors refusal = refusal(step);
+    // A broker that exits on a failed write does not tell its coordinator any more.
+    boolean exits = step.get("exits").asBoolean();
+    Errors refusal = exits ? Errors.KAFKA_STORAGE_ERROR : refusal(step);
     for (JsonNode entry : step.get("input")) {
       groups = entry.hasNonNull("groups") ? entry.get("groups") : groups;
       sessions = entry.hasNonNull("sessions") ? entry.get("sessions") : sessions;
@@ -96,6 +100,9 @@ final class Broker {
       groups.fieldNames().forEachRemaining(this::orderMembers);
     }
 
+    if (exits) {
+      return;
+    }
     answers.compare(step.get("answers"), verdicts, report);
     groups.fieldNames().forEachRemaining(this::compareGroup);
   }
