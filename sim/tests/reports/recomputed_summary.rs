@@ -63,6 +63,15 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
+/// Counts how often a log has each record.
+fn occurrences(log: &Log) -> BTreeMap<u64, u64> {
+    let mut counts = BTreeMap::new();
+    for value in log.values() {
+        *counts.entry(*value).or_default() += 1;
+    }
+    counts
+}
+
 impl Event {
     fn get(&self, field: &str) -> u64 {
         number(&self.what[field])
@@ -300,6 +309,12 @@ impl Run {
             let is_copy = |other: &Partition| remote.is_some_and(|it| (other.1, other.2) == (it.0.into(), partition.2));
             for (_, copy) in logs.iter().filter(|(other, _)| is_copy(other)) {
                 let copied: BTreeSet<_> = copy.values().collect();
+                // The mirror adds the copies beyond those that the source has.
+                let at_source = occurrences(&log);
+                for (value, count) in occurrences(copy) {
+                    duplicates += count.saturating_sub(at_source.get(&value).copied().unwrap_or(1));
+                }
+
                 let started: Vec<_> = log.values().skip_while(|value| !copied.contains(value)).collect();
                 let passed = started
                     .into_iter()
@@ -376,7 +391,9 @@ fn check(label: &str, output: &Output, scenario: &str) -> Value {
     let of_transactions = run.lines("loss").filter(|line| line["causes"][0] == "broken-transaction");
     let lost = lost + of_transactions.map(|line| number(&line["records"])).sum::<u64>();
     let failed = run.failed_sends();
-    let skipped = run.skipped(&logs);
+    // The property `failover` recomputes the records that a move to another cluster skips.
+    let by_moves: u64 = list(&summary["moves"]).iter().map(|moved| number(&moved["skipped"])).sum();
+    let skipped = run.skipped(&logs) + by_moves;
     let split_brain = run.split_brain();
     let reported = METRICS.map(|metric| (metric, number(&summary[metric])));
     let recomputed: Vec<_> =
