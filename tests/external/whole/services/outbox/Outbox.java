@@ -42,6 +42,7 @@ public class Outbox {
       database.execute("create table if not exists outbox(id varchar primary key, sent boolean)");
     }
 
+    /** Stores an order as a row that is not marked. */
     @KafkaListener(topics = "orders", groupId = "outbox", properties = "auto.offset.reset=earliest")
     public void store(String order) {
       try {
