@@ -434,13 +434,16 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
     assert!(effects.is_sorted_by_key(rank), "{label}: the worst effect is not first in {summary:#}");
     assert_eq!((&summary["status"], &summary["headline"]), (&effects[0]["status"], &effects[0]["text"]), "{label}");
     let states = |id: &str| effects.iter().any(|effect| effect["id"] == id);
-    // A cause is listed once, so that of a stall which violates an invariant is filed under the violation.
+    // A cause is listed once, under the worst symptom that it explains.
     let symptoms = |cause: &Value| {
         let is_of_stall =
             run.lines("write_stall").any(|it| it["resumed"] == false && list(&it["causes"]).contains(&cause["id"]));
         let mut symptoms = vec![cause["explains"].clone()];
         if cause["explains"] == "violation" && is_of_stall {
             symptoms.push(json!("write_outage"));
+        }
+        if cause["explains"] == "fatal_producer_error" {
+            symptoms.push(json!("failed_sends"));
         }
         symptoms
     };
