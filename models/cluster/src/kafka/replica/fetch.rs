@@ -182,7 +182,9 @@ impl ReplicaManager {
             next = session.next_dirty(tp, &mut near);
             let Some(known) = session.partitions.get_mut(tp) else { continue };
             check_metadata(known, cache, fetches_by_id);
-            known.segment = self.partitions.get(tp).and_then(|it| it.log.segments().base_of(known.fetch.fetch_offset));
+            if let Some(partition) = self.partitions.get(tp) {
+                known.segment = partition.segment_of(known.fetch.fetch_offset);
+            }
             let known = *known;
 
             let mut read = self.read_one(ctx.now, cache, reader, &known, &mut collected);

@@ -142,6 +142,7 @@ impl Partition {
         let mut expiration = Span::from_ms(config.producer_id_expiration_ms.into());
         // Kafka rolls before it checks the sequence, so a rejected batch can end a segment too.
         if batch.producer.is_some() && self.log.segments().should_roll(batch.size.into(), timestamp, limits) {
+            self.notify_sessions(&mut shared.sessions, Wake::Nobody);
             self.log.close_segment();
         }
         if let Some(mark) = batch.producer.filter(|_| batch.transaction.0.is_some()) {

@@ -325,6 +325,15 @@ impl Partition {
         Read { high_watermark, log_start, diverging, records, is_cut, stable, detail, ..Read::default() }
     }
 
+    /// Returns the base offset of the segment in which Kafka has `offset`. Unlike the model, Kafka begins the segment
+    /// that follows a closed one before it has a batch for it.
+    pub(super) fn segment_of(&self, offset: u64) -> Option<u64> {
+        if offset == self.log.log_end() && self.log.segments().is_active_closed() {
+            return Some(offset);
+        }
+        self.log.segments().base_of(offset)
+    }
+
     /// Returns whether a fetch is answered without waiting for data: it lies beyond what its reader may see, or in an
     /// older segment (case F of `DelayedFetch.tryComplete`).
     pub(super) fn is_away_from_end(
@@ -341,12 +350,10 @@ impl Partition {
             // Kafka resolves the offset to the start of its batch (`LocalLog.convertToOffsetMetadataOrThrow`).
             return self.log.batch_start(offset) > end;
         }
-        let segments = self.log.segments();
+        let segment = self.segment_of(offset);
         // A fetch that waited at the log end stays in the segment that was active then.
-        let has_rolled = offset < end && known.segment.is_some_and(|base| Some(base) < segments.base_of(offset));
-        // Kafka has already begun the segment that follows a closed one.
-        let is_end_in_next = offset < end && end == self.log.log_end() && segments.is_active_closed();
-        has_rolled || is_end_in_next || offset != end && segments.index_of(offset) != segments.index_of(end)
+        let has_rolled = offset < end && known.segment.is_some() && known.segment < segment;
+        has_rolled || offset != end && segment != self.segment_of(end)
     }
 
     /// Returns whether fetcher and leader have nothing to exchange until the partition changes.
@@ -355,6 +362,8 @@ impl Partition {
         known.last_sent == Some((self.log.high_watermark(), self.log.log_start()))
             && !self.log.has_batch(known.fetch.fetch_offset, end)
             && replica.is_none_or(|id| self.isr.isr().contains(&id))
+            // The next fetch must note that its position is in a new segment.
+            && !self.log.segments().is_active_closed()
     }
 
     /// Registers a session that fetches this partition.

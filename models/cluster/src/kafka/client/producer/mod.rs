@@ -318,7 +318,10 @@ impl KafkaProducer {
                 self.accumulator.grow(self.network.metadata.partition_count() as usize);
                 self.after_lookup(ctx);
                 // `waitOnMetadata` asks again until a response has the partition, which a lagging broker may omit.
-                if self.blocked.is_some_and(|it| !it.for_memory && !self.network.metadata.lists(it.partition)) {
+                if let Some(blocked) = self.blocked
+                    && !blocked.for_memory
+                    && !self.network.metadata.lists(blocked.partition)
+                {
                     self.network.request_update();
                 }
                 for partition in changed {

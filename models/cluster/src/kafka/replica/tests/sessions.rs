@@ -1,5 +1,7 @@
 //! Incremental fetch sessions: fetch sizes and consumer reads.
 
+use faultline_types::id::ProducerId;
+
 use super::*;
 
 pub(super) fn full_fetch(replica: Option<BrokerId>, partitions: Vec<FetchPartition>) -> Request {
@@ -168,4 +170,36 @@ fn a_new_segment_ends_the_wait_for_more_bytes() {
         let is_fetch = |answer: &Response| matches!(answer, Response::Fetch(_));
         assert_eq!(cluster.harness.process(0).answers.iter().any(is_fetch), is_answered, "{segment_bytes} bytes");
     }
+}
+
+#[test]
+fn a_fetch_that_arrives_after_a_duplicate_has_rolled_the_segment_waits_in_the_new_one() {
+    let mut cluster = Cluster::led_by_0(|config| config.log_segment_bytes = 150);
+    let batch = cluster.batch(1, Some(ProducerMark { id: ProducerId(7), epoch: 0, base_sequence: 0 }));
+    cluster.produce_batch(0, Acks::Leader, batch.clone());
+    cluster.run_ms(1_000);
+
+    // The session's second fetch leaves the partition quiet.
+    let Request::Fetch(first) = full_fetch(None, vec![position(1)]) else { unreachable!() };
+    cluster.ask(0, Request::Fetch(first.clone()));
+    cluster.run_ms(1_000);
+    let Some(Response::Fetch(response)) = cluster.harness.process(0).answers.last() else { panic!("no response") };
+    let id = response.session;
+    let next = |epoch| {
+        let session = FetchSession { id, epoch };
+        Request::Fetch(Box::new(FetchRequest { session, min_bytes: 1_000, partitions: Vec::new(), ..*first.clone() }))
+    };
+    cluster.ask(0, next(1));
+    cluster.run_ms(1_000);
+
+    cluster.produce_batch(0, Acks::Leader, batch);
+    cluster.run_ms(100);
+    cluster.ask(0, next(2));
+    cluster.produce(0, Acks::Leader, 1);
+    cluster.run_ms(200);
+    assert_eq!(cluster.ends(0), (2, 2));
+    let is_fetch = |answer: &Response| matches!(answer, Response::Fetch(_));
+    assert!(!cluster.harness.process(0).answers.iter().any(is_fetch));
+    cluster.run_ms(400);
+    assert!(cluster.harness.process(0).answers.iter().any(is_fetch), "the wait ends after 500 ms");
 }
