@@ -86,6 +86,8 @@ fn answers_about_mirrors_hold_for_added_partitions() {
     fuzz(25..26, mirrors::question, &[("mirror-lag", mirrors::check_lag)]);
     // The group skips their first records, fails over, and passes the copies of those too.
     fuzz(28..29, mirrors::question, &[("failover", mirrors::check_failover)]);
+    // It does the same, but the source is lost with the records that were skipped there.
+    fuzz(40..41, mirrors::question, &[("failover", mirrors::check_failover)]);
 }
 
 #[test]

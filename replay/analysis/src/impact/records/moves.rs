@@ -111,10 +111,16 @@ impl RecordLedger {
                 if account.read.contains(&key) {
                     continue;
                 }
+                let mut is_due = self.is_due(stay, copies);
                 if self.is_skipped_at_home(stay, copies, clusters) {
                     account.skipped_at_home.insert(key, stay.home);
+                } else if let Some(original) = stay.original(copies)
+                    && self.passed.contains_key(&(stay.application, stay.home, original.partition))
+                {
+                    // All records of an added partition are due, and a cluster that has lost them counts no skip.
+                    is_due |= stay.is_added(original.partition, clusters);
                 }
-                if !self.is_due(stay, copies) || counted.contains(&key) {
+                if !is_due || counted.contains(&key) {
                     continue;
                 }
                 let passed = Vec::from_iter(copies.iter().filter_map(|copy| self.passing(stay, copy, clusters)));
@@ -123,9 +129,7 @@ impl RecordLedger {
                     moved.skipped += 1;
                     // Each cluster counts the jumps after a reader's first position by itself, and in an added
                     // partition also the records before it.
-                    let home = &clusters[usize::from(stay.home.0)].0.scenario.workload;
-                    let is_added =
-                        copy.is_copy && copy.partition.partition >= home.partitions_of(copy.partition.topic.original());
+                    let is_added = copy.is_copy && stay.is_added(copy.partition, clusters);
                     if !is_added && passed.iter().all(|(_, offset, range)| *offset < range.first) {
                         skips.entry(copy.partition).or_insert_with(|| stay.skip(copy.partition, offset)).records += 1;
                     }
@@ -247,12 +251,9 @@ impl RecordLedger {
 
     /// Returns whether the cluster in which an application began counts an unread record as skipped.
     fn is_skipped_at_home(&self, stay: &Stay<'_>, copies: &[&Arrival], clusters: &[(&State, &Losses)]) -> bool {
-        let original = copies.iter().find(|copy| !copy.is_copy && copy.cluster == stay.home);
-        let Some((original, offset, passed)) = original.and_then(|it| self.passing(stay, it, clusters)) else {
-            return false;
-        };
-        let home = &clusters[usize::from(stay.home.0)].0.scenario.workload;
-        offset >= passed.first || original.partition.partition >= home.partitions_of(original.partition.topic)
+        let Some(original) = stay.original(copies) else { return false };
+        let Some((_, offset, passed)) = self.passing(stay, original, clusters) else { return false };
+        offset >= passed.first || stay.is_added(original.partition, clusters)
     }
 
     /// Returns a copy with its offset, if it is in its log and the application has moved past it.
@@ -273,6 +274,18 @@ impl RecordLedger {
 }
 
 impl Stay<'_> {
+    /// Returns the copy of a record that a producer wrote to the cluster in which the application began.
+    fn original<'a>(&self, copies: &[&'a Arrival]) -> Option<&'a Arrival> {
+        copies.iter().copied().find(|copy| !copy.is_copy && copy.cluster == self.home)
+    }
+
+    /// Returns whether a step added a partition, or the one that it mirrors, in the cluster in which the application
+    /// began.
+    fn is_added(&self, partition: TopicPartition, clusters: &[(&State, &Losses)]) -> bool {
+        let workload = &clusters[usize::from(self.home.0)].0.scenario.workload;
+        partition.partition >= workload.partitions_of(partition.topic.original())
+    }
+
     fn reader(&self) -> Reader {
         match self.state.deployment.process(self.consumer).map(|process| &process.kind) {
             Some(ProcessKind::Consumer { group: Some(group), .. }) => Reader::Group(group.clone()),
