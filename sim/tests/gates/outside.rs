@@ -163,6 +163,13 @@ fn only_stranded_leaders_fail_a_sound_cluster_within_one_site() {
 }
 
 #[test]
+fn a_green_campaign_says_which_time_its_shorter_outage_leaves_out() {
+    let fuzz = format!("fuzz --scenario case.yaml --fault-budget one-site --seeds 22..23 {GATE}");
+    let headline = Case::new("", TWO_PRODUCERS).headline(&fuzz, 0);
+    assert_contains(&headline, &[", or 0 s without the time in which a producer was cut off."]);
+}
+
+#[test]
 fn shrinking_does_not_fail_the_gate_by_removing_the_producers_outside() {
     let case = Case::new(ISOLATE_B, TWO_PRODUCERS);
     case.sim("shrink --scenario case.yaml --seed 0 --max-outage-outside 20s --out small.flt", 0);

@@ -338,7 +338,9 @@ impl<'a> Impacts<'a> {
             // A result of an earlier build does not say which producers were cut off.
             let outside: Option<Vec<Span>> = others.iter().map(|result| outage_outside(&result.more.marks)).collect();
             text = match outside.into_iter().flatten().max().map(about).filter(|outside| *outside != longest) {
-                Some(outside) => format!(" Writes stalled for up to {longest}, and {outside} outside the failed site."),
+                Some(outside) => format!(
+                    " Writes stalled for up to {longest}, or {outside} without the time in which a producer was cut off."
+                ),
                 None => format!(" Writes stalled for up to {longest}."),
             };
         }
