@@ -239,3 +239,16 @@ fn the_headline_of_an_audit_agrees_with_its_exit_status_and_its_violation_has_a_
     line_with(&text, &["zone-1 lost", "30 s", " met"]);
     assert_contains(&case.read("audit.html"), &[r#""badge":"FAIL"#]);
 }
+
+#[test]
+fn a_broker_that_its_disk_has_stopped_permanently_counts_as_lost_at_the_end() {
+    for fault in ["fail-disk", "fill-disk"] {
+        let faults = format!("{{at: 5s, for: forever, fault: {fault}, host: n1}}");
+        Case::new(&faults, "expect: {at_end: {brokers: 3}}").sim("run case.yaml", 0);
+    }
+
+    // A broker with a second log directory keeps running, and does not make up for one that is missing.
+    let more = "expect: {at_end: {brokers: 4}}\ncluster: {kafka: {options: {log.dirs: '/a,/b'}}}";
+    let case = Case::new("{at: 5s, for: forever, fault: fail-disk, host: n1, dir: /b}", more);
+    assert_contains(&case.headline("run case.yaml", 1), &["brokers 4; measured 3"]);
+}

@@ -2,9 +2,9 @@
 
 use faultline_invariants::{
     CheckerConfig, Coverage, GroupInfo, Impairment, Invariant, InvariantChecker, InvariantReport, OperationsInfo,
-    Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, TransactionsInfo, Unmet,
-    UnmetSubject, Violation, Visibility, exclude_mirrored, impair, limit_sends, may_give_up_by, restrict_bootstrap,
-    unmet_subjects, unwaived,
+    Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, Subject, TransactionsInfo,
+    Unmet, UnmetSubject, Violation, Visibility, exclude_mirrored, impair, limit_sends, may_give_up_by,
+    restrict_bootstrap, unmet_subjects, unwaived,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
@@ -320,11 +320,29 @@ impl RunChecker {
         self.recovery.fault_is_permanent(now, self.checker.detection_deadline());
     }
 
+    /// Counts the brokers that are not registered and whose disk stays failed or full. Such a fault alone does not make
+    /// a broker lost, because one with a second log directory keeps running.
+    fn halted_brokers(&self, now: Instant) -> u64 {
+        let on_bad_disk = self.permanent.on_bad_disk();
+        if on_bad_disk.is_empty() {
+            return 0;
+        }
+
+        let mut count = 0;
+        for unmet in unmet_subjects(&self.checker, now) {
+            if let (Invariant::AllRegistered, Subject::Server(broker)) = (unmet.invariant, unmet.subject) {
+                count += u64::from(on_bad_disk.contains(&broker));
+            }
+        }
+        count
+    }
+
     /// Returns the corrections that make each gauge ignore the lost processes; empty if no process is lost.
-    fn gauges_of_survivors(&self, store: &StoreSummary) -> Vec<(Gauge, SurvivorAdjustment)> {
+    fn gauges_of_survivors(&self, now: Instant, store: &StoreSummary) -> Vec<(Gauge, SurvivorAdjustment)> {
         let processes = (0..).map(ProcessId).zip(&self.checker.facts().processes);
         let lost: Vec<Kind> = processes.filter(|(id, _)| self.is_lost(*id)).map(|(_, process)| process.kind).collect();
-        if lost.is_empty() {
+        let halted = self.halted_brokers(now);
+        if lost.is_empty() && halted == 0 {
             return Vec::new();
         }
         let brokers = lost.iter().filter(|kind| matches!(kind, Kind::Broker(_))).count() as u64;
@@ -333,7 +351,7 @@ impl RunChecker {
         vec![
             (Gauge::Controllers, SurvivorAdjustment::Value(self.checker.surviving_controllers() as u64)),
             (Gauge::UnderReplicated, SurvivorAdjustment::Value(under_replicated)),
-            (Gauge::Brokers, SurvivorAdjustment::Lost(brokers)),
+            (Gauge::Brokers, SurvivorAdjustment::Lost(brokers + halted)),
             (Gauge::ZooKeeperServing, SurvivorAdjustment::Lost(servers)),
         ]
     }
@@ -377,6 +395,7 @@ impl RunChecker {
         }
         if let Some((fault, scope)) = self.permanent.begun(&seen.what) {
             self.on_permanent_fault(seen.at, self.permanent.effect(fault, scope));
+            self.permanent.observe(&seen.what);
         }
         self.meter.observe(seen, self.checker.controller_count().sum(), self.checker.store_summary());
         if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what
@@ -505,7 +524,7 @@ impl RunChecker {
         let (whole, _) = self.checker.controller_count().times(now);
         let controllers = self.checker.controller_count().sum();
         let store = *self.checker.store_summary();
-        self.meter.set_survivors(self.gauges_of_survivors(&store));
+        self.meter.set_survivors(self.gauges_of_survivors(now, &store));
         let coverage = self.checker.coverage();
         let service = self.checker.service_levels(now);
         let mut reports = match ended_early {

@@ -23,6 +23,8 @@ pub(super) struct PermanentFaults {
     faults: ChunkedMap<FaultId, Fault>,
     processes: Vec<(ProcessId, HostId)>,
     load: Load,
+    /// The processes whose disk has failed or filled up permanently.
+    on_bad_disk: Vec<ProcessId>,
 }
 
 impl PermanentFaults {
@@ -32,6 +34,7 @@ impl PermanentFaults {
         Self {
             load,
             faults: ChunkedMap::new(),
+            on_bad_disk: Vec::new(),
             processes: processes.map(|process| (process.id, process.host)).collect(),
         }
     }
@@ -49,6 +52,19 @@ impl PermanentFaults {
     pub(super) fn begun<'a>(&'a self, what: &'a Observation) -> Option<(&'a Fault, &'a FaultScope)> {
         let Observation::FaultBegin { fault, scope, .. } = what else { return None };
         Some((self.faults.get(fault)?, scope))
+    }
+
+    /// Notes the processes whose disk a permanent fault breaks, if `what` is the beginning of one.
+    pub(super) fn observe(&mut self, what: &Observation) {
+        if let Some((fault @ (Fault::FailDisk { .. } | Fault::FillDisk { .. }), scope)) = self.begun(what)
+            && let Some(Effect::Impairment(impairment)) = self.effect(fault, scope)
+        {
+            self.on_bad_disk.extend(impairment.processes);
+        }
+    }
+
+    pub(super) fn on_bad_disk(&self) -> &[ProcessId] {
+        &self.on_bad_disk
     }
 
     /// Returns the effect of a permanent fault; `None` if it is mild or touches none of the processes concerned.

@@ -145,6 +145,13 @@ fn a_cause_names_no_bystander() {
 }
 
 #[test]
+fn a_stale_leader_is_blamed_on_the_cut_that_outlasts_its_isolation() {
+    let answer = Question::generate(80).measure().unwrap();
+    let cause = question::word(&answer.cause().unwrap()["text"]);
+    assert!(cause.contains("lost the leadership") && cause.contains("broker1's host <-> broker2's host"), "{cause}");
+}
+
+#[test]
 fn requests_that_queue_at_a_distant_broker_have_a_cause() {
     let question = quiet::queueing();
     let answer = question.measure().unwrap();

@@ -335,7 +335,10 @@ impl Diagnosis<'_> {
                     Some(_) if !is_fenced => None,
                     _ => self.session_fault(former, since).or_else(of_controller),
                 };
-                Reason::DeposedLeader { client, former, is_fenced }.by(fault.into_iter().chain(disk))
+                // With its session back, a broker stays uninformed for as long as the controller cannot reach it.
+                let unreached = self.state.controller.filter(|_| !is_fenced && !self.state.is_kraft());
+                let cut = unreached.and_then(|controller| self.state.cut(controller, former));
+                Reason::DeposedLeader { client, former, is_fenced }.by([fault, disk, cut].into_iter().flatten())
             }
             harm => harm.map(Hindrance::chain).or_else(|| self.stale_metadata(wait)).unwrap_or_else(Chain::unknown),
         };
