@@ -59,7 +59,7 @@ pub use check_log::{Invariant, InvariantReport, Outcome, Permit, Unmet, Violatio
 pub use checker::InvariantChecker;
 pub use checker::liveness::{limit_sends, may_give_up_by, unmet_subjects, unwaived};
 pub use checker::outside::{Source, observe_from_outside, on_unreadable};
-pub use checker::permanent::{impair, restrict_bootstrap};
+pub use checker::permanent::{disabled_servers, impair, restrict_bootstrap, under_replicated_without};
 pub use checker::quorum::infer_voters;
 pub use checker::{exclude_mirrored, set_preset, tolerate_forgotten_expansions};
 pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind, TransactionsInfo};

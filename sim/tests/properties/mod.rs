@@ -17,6 +17,7 @@ mod no_hiding;
 mod one_answer;
 mod one_story;
 mod overlaps;
+mod permanent;
 mod rolls;
 #[cfg(unix)]
 mod start_scripts;

@@ -70,6 +70,16 @@ fn the_loss_of_two_sites_is_beyond_the_design_and_that_of_one_is_not() {
 }
 
 #[test]
+fn a_permanently_failed_disk_is_a_weakness_only_if_clients_stay_without_service() {
+    let report = red(THREE_ZONES, &["fail-disk broker1 forever"], "--deny not-recovered");
+    line_with(&report, &["Class ", "A failure beyond what", "every client is served"]);
+    line_with(&report, &["Fix ", "Only a repair"]);
+
+    let report = red(THREE_ZONES, &["fail-disk broker1 forever"], "--deny not-recovered --set min.insync.replicas=3");
+    line_with(&report, &["Class ", "A weakness of the configuration"]);
+}
+
+#[test]
 fn a_limit_that_an_upgrade_does_not_meet_has_its_own_class_and_fix() {
     let files = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/incidents/msk-2.8.tf");
     let cluster = format!("--cluster {} --topics 3 --rate 3", files.display());

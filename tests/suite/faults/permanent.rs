@@ -35,6 +35,7 @@ fn a_resilient_cluster_recovers_without_the_lost_part() {
     for (base, fault) in [
         ("three-zones", "fault: host-crash, host: zone-a"),
         ("three-zones", "fault: cut, from: zone-b, direction: both"),
+        ("three-zones", "fault: loss, from: zone-c, percent: 100%"),
         ("three-zones", "fault: pause, process: controller"),
         ("two-sites-witness", "fault: host-crash, host: dc2"),
         ("dr-stretch", "fault: cut, from: london, direction: both"),
@@ -85,6 +86,31 @@ fn at_end_accepts_the_whole_cluster_or_the_survivors_and_nothing_else() {
         let scenario = parse("three-zones", "{at: 1s, for: forever, fault: stop, process: broker1}", &more).unwrap();
         assert_eq!(failures(&run(&scenario, 0)).is_empty(), is_met, "{brokers}");
     }
+}
+
+#[test]
+fn a_broker_that_only_refuses_new_connections_may_stay_in_the_isr() {
+    let scenario = with_fault("three-zones", "fault: refuse, from: host-of broker1, direction: both");
+    assert_eq!(failures(&run(&scenario, 0)), Vec::<String>::new());
+}
+
+#[test]
+fn at_end_excuses_a_broker_that_a_fault_of_its_own_keeps_unregistered() {
+    let is_met = |fault: &str| {
+        let more = "expect: {at_end: {brokers: 3, under_replicated: 0}}";
+        let scenario = parse("three-zones", &format!("{{at: 1s, for: forever, {fault}}}"), more).unwrap();
+        failures(&run(&scenario, 0)).is_empty()
+    };
+    assert!(is_met("fault: cpu, process: broker1, delay: 20s"));
+    // These brokers stay registered, so their partitions count.
+    assert!(!is_met("fault: cut, between: [host-of broker1, host-of broker2], ports: [9092]"));
+}
+
+#[test]
+fn at_end_does_not_count_a_paused_zookeeper_leader() {
+    let more = "expect: {at_end: {zookeeper_leaders: 1}}";
+    let scenario = parse("dr-stretch", "{at: 1s, for: forever, fault: pause, process: zk-leader}", more).unwrap();
+    assert_eq!(failures(&run(&scenario, 0)), Vec::<String>::new());
 }
 
 #[test]

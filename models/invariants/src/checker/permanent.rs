@@ -7,6 +7,7 @@ use faultline_types::kafka::kraft::voters::Voters;
 use faultline_types::kafka::start::Backlog;
 use faultline_types::time::Instant;
 
+use crate::checker::waivers::Waivers;
 use crate::checker::{InvariantChecker, OBSERVER};
 use crate::config::ProcessKind;
 use crate::recovery::survivors::{Damage, Impairment, Survivors};
@@ -25,6 +26,31 @@ pub fn impair(checker: &mut InvariantChecker, now: Instant, impairment: Impairme
     let processes = impairment.processes.iter().filter_map(|it| checker.replacements.known_as(*it)).collect();
     checker.permanent.get_or_insert_default().survivors.impair(Impairment { processes, ..impairment });
     checker.assess_survivors(now);
+}
+
+/// Returns the brokers and ZooKeeper servers that do not serve, and that a permanent fault of their own process, disk or
+/// links excuses. They are not lost, because the fault alone does not show that: a broker with a second log directory
+/// outlives a failed disk, and one behind a lossy link may keep its session.
+///
+/// Without a working quorum the list is empty, since the fault then explains the state of no single server.
+pub fn disabled_servers(checker: &InvariantChecker, now: Instant) -> Vec<ProcessId> {
+    let has_leader = checker.surviving_controllers() > 0 || checker.zk_quorum.is_led();
+    if checker.permanent.is_none() || !has_leader {
+        return Vec::new();
+    }
+
+    let views = checker.seen.views(now, OBSERVER);
+    let waivers = Waivers::new(checker, now);
+    let mut absent = [checker.all_registered.unregistered(views), checker.zk_quorum.not_serving(views)].concat();
+    absent.retain(|server| waivers.is_disturbed(*server));
+    absent
+}
+
+/// Like [`InvariantChecker::under_replicated_survivors`], but the [`disabled_servers`] may be missing from an ISR too.
+pub fn under_replicated_without(checker: &InvariantChecker, now: Instant, disabled: &[ProcessId]) -> usize {
+    let views = checker.seen.views(now, OBSERVER);
+    let brokers = views.roster.brokers.iter().filter(|(_, process)| disabled.contains(process));
+    checker.isr_full.count_without(&Vec::from_iter(brokers.map(|(id, _)| *id)), views)
 }
 
 /// Declares the clients that bootstrap from only some brokers. Such a client need not recover once all are gone.

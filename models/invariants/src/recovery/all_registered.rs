@@ -1,5 +1,6 @@
 //! L-ALL-REGISTERED: every broker that should be running is running and is registered with its current epoch.
 
+use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
 use crate::recovery::conditions::{Conditions, Subject};
@@ -25,6 +26,17 @@ impl AllRegistered {
             true => *since = None,
             false => *since = since.or(Some(views.at)),
         }
+    }
+
+    /// Returns the brokers that should be registered, but are not.
+    pub(crate) fn unregistered(&self, views: Views<'_>) -> Vec<ProcessId> {
+        let mut unregistered = Vec::new();
+        for ((_, process), since) in views.roster.brokers.iter().zip(&self.unmet_since) {
+            if since.is_some() && views.roster.wanted(*process) {
+                unregistered.push(*process);
+            }
+        }
+        unregistered
     }
 
     /// Reports the brokers that are not registered.

@@ -52,6 +52,21 @@ impl IsrFull {
         self.unmet_since.iter().flatten().count()
     }
 
+    /// Like [`Self::count`], without the partitions whose ISR lacks only lost brokers and some of the `excused`.
+    pub(crate) fn count_without(&self, excused: &[BrokerId], views: Views<'_>) -> usize {
+        let is_excused = |partition: usize| {
+            let (Some(state), Some(replicas)) = (views.store.partition(partition), views.store.replicas(partition))
+            else {
+                return false;
+            };
+            let is_missing = |id: &&BrokerId| !state.isr.contains(id) && !views.roster.is_replica_lost(partition, **id);
+            let missing = Vec::from_iter(replicas.iter().filter(is_missing));
+            !missing.is_empty() && missing.iter().all(|id| excused.contains(id))
+        };
+        let unmet = (0..self.unmet_since.len()).filter(|partition| self.unmet_since[*partition].is_some());
+        unmet.filter(|partition| !is_excused(*partition)).count()
+    }
+
     /// Reports the under-replicated partitions.
     pub(crate) fn unmet(&self, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for (partition, since) in self.unmet_since.iter().enumerate() {

@@ -1,6 +1,7 @@
 //! L-ZK-QUORUM: ZooKeeper has one serving leader, every server that should be running follows it, and a write has
 //! succeeded since the faults ended.
 
+use faultline_types::id::ProcessId;
 use faultline_types::observation::ZkRole;
 use faultline_types::time::Instant;
 
@@ -57,6 +58,17 @@ impl ZkQuorum {
     pub(crate) fn recovery_begins(&mut self, views: Views<'_>) {
         let config = &views.roster.config;
         self.write_since = (config.controller_probe || config.zookeeper_probe).then_some(views.at);
+    }
+
+    /// Returns the servers that should lead or follow, but do neither.
+    pub(crate) fn not_serving(&self, views: Views<'_>) -> Vec<ProcessId> {
+        let mut idle = Vec::new();
+        for ((_, process), (role, _)) in views.roster.servers.iter().zip(&self.roles) {
+            if !matches!(role, ZkRole::Leading | ZkRole::Following) && views.roster.wanted(*process) {
+                idle.push(*process);
+            }
+        }
+        idle
     }
 
     /// Reports the servers that are not serving, or else a missing leader or write.

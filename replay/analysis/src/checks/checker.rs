@@ -2,9 +2,9 @@
 
 use faultline_invariants::{
     CheckerConfig, Coverage, GroupInfo, Impairment, Invariant, InvariantChecker, InvariantReport, OperationsInfo,
-    Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, Subject, TransactionsInfo,
-    Unmet, UnmetSubject, Violation, Visibility, exclude_mirrored, impair, limit_sends, may_give_up_by,
-    restrict_bootstrap, unmet_subjects, unwaived,
+    Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, TransactionsInfo, Unmet,
+    UnmetSubject, Violation, Visibility, disabled_servers, exclude_mirrored, impair, limit_sends, may_give_up_by,
+    restrict_bootstrap, under_replicated_without, unmet_subjects, unwaived,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
@@ -29,7 +29,7 @@ use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::connect::has_source_worker;
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::profile::ClientProfile;
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::{Observation, Observed, ZkRole};
 use faultline_types::opaque;
 use faultline_types::supervisor::SupervisorEvent;
 use faultline_types::time::{Instant, Span};
@@ -320,39 +320,28 @@ impl RunChecker {
         self.recovery.fault_is_permanent(now, self.checker.detection_deadline());
     }
 
-    /// Counts the brokers that are not registered and whose disk stays failed or full. Such a fault alone does not make
-    /// a broker lost, because one with a second log directory keeps running.
-    fn halted_brokers(&self, now: Instant) -> u64 {
-        let on_bad_disk = self.permanent.on_bad_disk();
-        if on_bad_disk.is_empty() {
-            return 0;
-        }
-
-        let mut count = 0;
-        for unmet in unmet_subjects(&self.checker, now) {
-            if let (Invariant::AllRegistered, Subject::Server(broker)) = (unmet.invariant, unmet.subject) {
-                count += u64::from(on_bad_disk.contains(&broker));
-            }
-        }
-        count
-    }
-
     /// Returns the corrections that make each gauge ignore the lost processes; empty if no process is lost.
     fn gauges_of_survivors(&self, now: Instant, store: &StoreSummary) -> Vec<(Gauge, SurvivorAdjustment)> {
-        let processes = (0..).map(ProcessId).zip(&self.checker.facts().processes);
-        let lost: Vec<Kind> = processes.filter(|(id, _)| self.is_lost(*id)).map(|(_, process)| process.kind).collect();
-        let halted = self.halted_brokers(now);
-        if lost.is_empty() && halted == 0 {
+        let disabled = disabled_servers(&self.checker, now);
+        let lost = Vec::from_iter(self.lost_processes().chain(disabled.iter().copied()));
+        if lost.is_empty() {
             return Vec::new();
         }
-        let brokers = lost.iter().filter(|kind| matches!(kind, Kind::Broker(_))).count() as u64;
-        let servers = lost.iter().filter(|kind| matches!(kind, Kind::ZooKeeper(_))).count() as u64;
-        let under_replicated = store.under_replicated.min(self.checker.under_replicated_survivors() as u64);
+
+        let kinds = || lost.iter().map(|process| self.checker.facts().processes[usize::from(process.0)].kind);
+        let brokers = kinds().filter(|kind| matches!(kind, Kind::Broker(_))).count() as u64;
+        let servers = kinds().filter(|kind| matches!(kind, Kind::ZooKeeper(_))).count() as u64;
+        let under_replicated = under_replicated_without(&self.checker, now, &disabled) as u64;
+
+        // A paused ZooKeeper server keeps its role, so the gauges still count it.
+        let stale = Vec::from_iter(self.meter.zookeeper_roles().filter(|(server, _)| lost.contains(server)));
+        let leaders = self.meter.zookeeper_roles().filter(|it| it.1 == ZkRole::Leading && !stale.contains(it)).count();
         vec![
             (Gauge::Controllers, SurvivorAdjustment::Value(self.checker.surviving_controllers() as u64)),
-            (Gauge::UnderReplicated, SurvivorAdjustment::Value(under_replicated)),
-            (Gauge::Brokers, SurvivorAdjustment::Lost(brokers + halted)),
-            (Gauge::ZooKeeperServing, SurvivorAdjustment::Lost(servers)),
+            (Gauge::UnderReplicated, SurvivorAdjustment::Value(store.under_replicated.min(under_replicated))),
+            (Gauge::Brokers, SurvivorAdjustment::Lost(brokers)),
+            (Gauge::ZooKeeperLeaders, SurvivorAdjustment::Value(leaders as u64)),
+            (Gauge::ZooKeeperServing, SurvivorAdjustment::Lost(servers - stale.len() as u64)),
         ]
     }
 
@@ -395,7 +384,6 @@ impl RunChecker {
         }
         if let Some((fault, scope)) = self.permanent.begun(&seen.what) {
             self.on_permanent_fault(seen.at, self.permanent.effect(fault, scope));
-            self.permanent.observe(&seen.what);
         }
         self.meter.observe(seen, self.checker.controller_count().sum(), self.checker.store_summary());
         if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what

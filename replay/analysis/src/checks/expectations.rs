@@ -135,6 +135,11 @@ impl Meter {
         self.survivors = survivors;
     }
 
+    /// Iterates over the ZooKeeper servers that lead or follow.
+    pub(super) fn zookeeper_roles(&self) -> impl Iterator<Item = (ProcessId, ZkRole)> {
+        self.serving.iter().copied()
+    }
+
     /// Handles an observation. Call after the invariant checker has handled it.
     pub fn observe(&mut self, seen: &Observed, controllers: usize, store: &StoreSummary) {
         if let Some(losses) = &mut self.losses {

@@ -2,8 +2,10 @@
 
 use faultline_invariants::{Damage, Impairment};
 use faultline_scenario::deployment::{Deployment, Process};
-use faultline_scenario::fault::{Fault, Ports};
+use faultline_scenario::fault::{Fault, Mode, Ports};
+use faultline_scenario::netem::{Correlated, Loss};
 use faultline_scenario::schedule::Schedule;
+use faultline_scenario::units::Share;
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::observation::{FaultScope, Observation};
@@ -23,8 +25,6 @@ pub(super) struct PermanentFaults {
     faults: ChunkedMap<FaultId, Fault>,
     processes: Vec<(ProcessId, HostId)>,
     load: Load,
-    /// The processes whose disk has failed or filled up permanently.
-    on_bad_disk: Vec<ProcessId>,
 }
 
 impl PermanentFaults {
@@ -34,7 +34,6 @@ impl PermanentFaults {
         Self {
             load,
             faults: ChunkedMap::new(),
-            on_bad_disk: Vec::new(),
             processes: processes.map(|process| (process.id, process.host)).collect(),
         }
     }
@@ -54,19 +53,6 @@ impl PermanentFaults {
         Some((self.faults.get(fault)?, scope))
     }
 
-    /// Notes the processes whose disk a permanent fault breaks, if `what` is the beginning of one.
-    pub(super) fn observe(&mut self, what: &Observation) {
-        if let Some((fault @ (Fault::FailDisk { .. } | Fault::FillDisk { .. }), scope)) = self.begun(what)
-            && let Some(Effect::Impairment(impairment)) = self.effect(fault, scope)
-        {
-            self.on_bad_disk.extend(impairment.processes);
-        }
-    }
-
-    pub(super) fn on_bad_disk(&self) -> &[ProcessId] {
-        &self.on_bad_disk
-    }
-
     /// Returns the effect of a permanent fault; `None` if it is mild or touches none of the processes concerned.
     pub(super) fn effect(&self, fault: &Fault, scope: &FaultScope) -> Option<Effect> {
         let is_used = |host: &HostId| self.processes.iter().any(|(_, own)| own == host);
@@ -76,24 +62,38 @@ impl PermanentFaults {
         if links.is_empty() && hit.is_empty() || self.load.tolerates(fault) {
             return None;
         }
-        let all_ports = fault.route().is_none_or(|route| route.ports == Ports::default());
         Some(match fault {
             Fault::Kill { .. }
             | Fault::Stop { .. }
             | Fault::Pause { .. }
             | Fault::LoseDisk { .. }
             | Fault::HostCrash { .. } => Effect::Damage(Damage::Stopped(hit)),
-            Fault::Cut { .. } | Fault::Partition { .. } | Fault::RouteLost { .. } | Fault::LinkDown { .. }
-                if all_ports =>
-            {
-                Effect::Damage(Damage::Severed(links))
-            }
+            _ if blocks_all_packets(fault) => Effect::Damage(Damage::Severed(links)),
             Fault::Dns { name, .. } => {
                 let links = scope.hosts.iter().map(|host| (*host, *name)).collect();
                 Effect::Impairment(Impairment { processes: Vec::new(), links })
             }
             _ => Effect::Impairment(Impairment { processes: hit, links }),
         })
+    }
+}
+
+/// Returns whether no packet passes the links of a fault. One that stops only new connections leaves a server working
+/// over those that it has, so that server is not lost.
+fn blocks_all_packets(fault: &Fault) -> bool {
+    if fault.route().is_some_and(|route| route.ports != Ports::default()) {
+        return false;
+    }
+
+    match fault {
+        Fault::Cut { mode, .. } | Fault::Partition { mode, .. } => matches!(mode, Mode::Silent | Mode::Reset),
+        Fault::RouteLost { .. } | Fault::LinkDown { .. } => true,
+        Fault::FlowLoss { flows, packets, .. } => *flows == Share::ALL && *packets == Share::ALL,
+        Fault::Impair { netem, .. } => {
+            let all = Correlated::independent(Share::ALL);
+            netem.loss == Loss::Random(all) || netem.corrupt == all
+        }
+        _ => false,
     }
 }
 

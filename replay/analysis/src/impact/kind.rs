@@ -52,6 +52,8 @@ cause_kinds! {
     RegistrationLoop = "registration-loop" as Election,
     /// A reassignment that replaced another both adds and removes a broker.
     EndlessReassignment = "endless-reassignment" as ReassignmentCancelled,
+    /// A group had not yet learned of a partition that a step had added.
+    UndiscoveredPartition = "undiscovered-partition" as Rebalance,
     /// During a migration, the KRaft controller could not write to ZooKeeper.
     DualWriteBlocked = "dual-write-blocked" as ControllerUnreachable,
     /// During a migration, the writes to ZooKeeper fell behind the metadata log.

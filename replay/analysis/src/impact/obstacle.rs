@@ -1,6 +1,6 @@
 //! Conditions that an operator's step or the size of a log has created, and that block writes or replication.
 
-use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
 
 use super::cause::CauseId;
 use super::kind::CauseKind;
@@ -31,6 +31,13 @@ pub(super) enum Obstacle {
     EndlessReassignment {
         partition: TopicPartition,
         broker: BrokerId,
+    },
+    /// A group rebalances for an added partition only once a member has refreshed its metadata.
+    Undiscovered {
+        partition: TopicPartition,
+        group: Group,
+        max_age_ms: u32,
+        step: StepName,
     },
     BrokerRemoved {
         partition: TopicPartition,
@@ -68,6 +75,7 @@ impl Obstacle {
             Self::TopicDeleted { .. } => CauseId::TopicDeleted.into(),
             Self::IsrDeleted { .. } => CauseId::ReassignmentCancelled.into(),
             Self::EndlessReassignment { .. } => CauseKind::EndlessReassignment,
+            Self::Undiscovered { .. } => CauseKind::UndiscoveredPartition,
             Self::EligibleCleared { .. } => CauseId::EligibleLeadersCleared.into(),
             Self::BrokerRemoved { .. } => CauseId::BrokerRemoved.into(),
             Self::DuplicateBroker { .. } => CauseId::DuplicateBroker.into(),
@@ -100,6 +108,11 @@ impl Obstacle {
             Self::EndlessReassignment { partition, broker } => format!(
                 "The reassignment of {} replaced an earlier one, and now both adds and removes broker {broker}, so it never \
                  completes (known bug replaced-reassignment-hangs).",
+                name(partition)
+            ),
+            Self::Undiscovered { partition, group, max_age_ms, step } => format!(
+                "Group {group} had not learned of {}, which {step} added. Its members refresh their metadata only every \
+                 metadata.max.age.ms={max_age_ms}.",
                 name(partition)
             ),
             Self::BrokerRemoved { partition, broker, step } => format!(
@@ -146,6 +159,9 @@ impl Obstacle {
                  brings the partition back."
             }
             Self::EndlessReassignment { .. } => "Cancel a reassignment before you replace it.",
+            Self::Undiscovered { .. } => {
+                "Lower the consumers' metadata.max.age.ms, or restart one after adding partitions."
+            }
             Self::BrokerRemoved { .. } => {
                 "Move a broker's replicas away before removing it, as `decommission-broker` does."
             }

@@ -53,6 +53,8 @@ pub(super) struct State {
     has_strict_min_isr: bool,
     /// Partitions that steps added.
     added: ChunkedSet<TopicPartition>,
+    /// The added partitions that a group has assigned to a member.
+    discovered: ChunkedSet<(TopicPartition, Group)>,
     pub(super) now: Instant,
     /// End of the warm-up.
     pub(super) start: Instant,
@@ -217,6 +219,7 @@ impl State {
             initial_min_isr: scenario.cluster.kafka.min_isr(u32::MAX) as usize,
             has_strict_min_isr: scenario.cluster.kafka.has_strict_min_isr(),
             added: ChunkedSet::new(),
+            discovered: ChunkedSet::new(),
             scenario,
             deployment,
             now: Instant::ZERO,
@@ -390,7 +393,12 @@ impl State {
             Observation::MemberRemoved { reason, .. } if *reason != RemovalReason::Left => {
                 self.member_expiries.push(seen.at);
             }
-            Observation::Assigned { member, .. } => _ = self.member_processes.insert(*member, process),
+            Observation::Assigned { group, member, partitions, .. } => {
+                self.member_processes.insert(*member, process);
+                for partition in partitions.iter().filter(|partition| self.added.contains(partition)) {
+                    self.discovered.insert((*partition, group.clone()));
+                }
+            }
             Observation::GroupState { group, state: GroupState::Stable | GroupState::Empty, .. } => {
                 self.rebalancing.remove(group);
             }
@@ -638,7 +646,10 @@ impl State {
                     *known = Partition { under_replicated, under_min_isr, ..Partition::default() };
                 }
             }
-            Change::TopicRecreated(topic) => self.added.retain(|partition| partition.topic != *topic),
+            Change::TopicRecreated(topic) => {
+                self.added.retain(|partition| partition.topic != *topic);
+                self.discovered.retain(|(partition, _)| partition.topic != *topic);
+            }
             Change::Configured { .. } | Change::Finalized(_) => {}
         }
     }
@@ -739,6 +750,11 @@ impl State {
         };
         let (topic, step) = self.operations.deleted.iter().find(|(topic, _)| uses(topic))?;
         Some(Obstacle::TopicDeleted { topic: *topic, step: step.clone() })
+    }
+
+    /// Returns whether a step added a partition, and no member of a group has been assigned it since.
+    pub(super) fn is_undiscovered(&self, partition: TopicPartition, group: &Group) -> bool {
+        self.added.contains(&partition) && !self.discovered.contains(&(partition, group.clone()))
     }
 
     /// Iterates over the workload's partitions, including those that steps added.

@@ -13,6 +13,7 @@ use faultline_types::kafka::migration::NodeMode;
 use faultline_types::time::{Instant, Span};
 
 use crate::check_log::Permit;
+use crate::checker::permanent::Permanent;
 use crate::checker::{InvariantChecker, OBSERVER};
 use crate::config::ProcessKind;
 use crate::recovery::conditions::Subject;
@@ -161,13 +162,16 @@ impl<'a> Waivers<'a> {
         if self.checker.replacements.is_contested(process) {
             return Some(Permit::DuplicateBrokerId);
         }
-        if self.checker.stalled_by_clock.contains(&process) {
-            return Some(Permit::PermanentlyDegraded);
-        }
-        let survivors = &self.checker.permanent.as_ref()?.survivors;
+        let is_degraded = self.checker.stalled_by_clock.contains(&process) || self.is_disturbed(process);
+        is_degraded.then_some(Permit::PermanentlyDegraded)
+    }
+
+    /// Returns whether a permanent fault affects a server, or its link to a voter or to the controller.
+    pub(super) fn is_disturbed(&self, process: ProcessId) -> bool {
+        let Some(Permanent { survivors, .. }) = &self.checker.permanent else { return false };
         let mut peers = self.voters.iter().chain(&self.controllers);
         let is_cut = peers.any(|peer| survivors.has_bad_link(&self.views.roster.config, [process, *peer]));
-        (is_cut || survivors.is_impaired(process)).then_some(Permit::PermanentlyDegraded)
+        is_cut || survivors.is_impaired(process)
     }
 
     /// Waives a partition whose leader may be waiting for its wall clock before it reports an ISR change.

@@ -1,11 +1,14 @@
 //! Follows a consumer's wait for a record: to the replica that it fetches from, or to its group's coordinator.
 
 use faultline_types::id::{FaultId, Group, MemberId, ProcessId, TopicPartition};
+use faultline_types::kafka::group::config::Rebalancing;
+use faultline_types::observation::StepClass;
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::{Coordinator, Read, Request};
 
 use super::chain::{Hop, Subject};
 use super::{Chain, Diagnosis, Premise, Reason, Wait};
+use crate::impact::obstacle::Obstacle;
 use crate::impact::state::Absence;
 use crate::impact::wording::consumer_config;
 
@@ -47,7 +50,8 @@ impl Diagnosis<'_> {
                 let member = member.unwrap_or(first);
                 // A group that is cut off from the start has no coordinator yet.
                 let unreachable = || self.lost_leader(self.wait(member, id, since)?);
-                (member, self.assignment(member, id, since).or_else(unreachable))
+                let undiscovered = || self.undiscovered(member, id, since);
+                (member, self.assignment(member, id, since).or_else(unreachable).or_else(undiscovered))
             }
         };
         // A consumer that keeps retrying a commit for a deleted topic reads none of its other topics either.
@@ -74,6 +78,23 @@ impl Diagnosis<'_> {
         let down =
             |absence: &Absence| Reason::ConsumerDown { consumer, absence: absence.clone(), group: group.cloned() };
         state.absent.get(&consumer).map_or(Reason::Unknown, down).by(faults)
+    }
+
+    /// Explains why a stable group has not assigned an added partition, whose record was acknowledged at `since`.
+    fn undiscovered(&self, member: ProcessId, partition: TopicPartition, since: Instant) -> Option<Chain> {
+        let state = self.state;
+        let (group, config) = (state.group_of(member)?, consumer_config(state, member)?);
+        // With KIP-848 the coordinator assigns, and it knows the partition at once.
+        let assigns = config.rebalancing() != Rebalancing::Consumer;
+        // After that time a member has asked for metadata, so something else holds the group up.
+        let is_due = state.now > since + Span::from_ms(config.metadata_max_age_ms.into());
+        if !assigns || is_due || state.rebalancing.contains(group) || !state.is_undiscovered(partition, group) {
+            return None;
+        }
+
+        let step = state.operations.latest(&[StepClass::AddPartitions]);
+        let max_age_ms = config.metadata_max_age_ms;
+        Some(Reason::Operation(Obstacle::Undiscovered { partition, group: group.clone(), max_age_ms, step }).into())
     }
 
     /// Returns whether a member cannot reach its coordinator.

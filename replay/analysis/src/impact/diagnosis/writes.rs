@@ -336,8 +336,10 @@ impl Diagnosis<'_> {
                     _ => self.session_fault(former, since).or_else(of_controller),
                 };
                 // With its session back, a broker stays uninformed for as long as the controller cannot reach it.
-                let unreached = self.state.controller.filter(|_| !is_fenced && !self.state.is_kraft());
-                let cut = unreached.and_then(|controller| self.state.cut(controller, former));
+                let cut = match self.state.controller {
+                    Some(controller) if !is_fenced && !self.state.is_kraft() => self.state.cut(controller, former),
+                    _ => None,
+                };
                 Reason::DeposedLeader { client, former, is_fenced }.by([fault, disk, cut].into_iter().flatten())
             }
             harm => harm.map(Hindrance::chain).or_else(|| self.stale_metadata(wait)).unwrap_or_else(Chain::unknown),

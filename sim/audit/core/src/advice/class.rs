@@ -31,6 +31,8 @@ pub(super) enum Reason {
     },
     /// The run passes without the faults that only degrade a link, a disk or a CPU.
     Degradation,
+    /// Every client is served again, and the cluster recovers without the permanent faults.
+    Unrepaired,
     /// A replaced controller stayed active, but was fenced.
     FencedController,
     /// The violation disappears without the faults that made a second ZooKeeper ensemble.
@@ -52,6 +54,7 @@ impl Reason {
             Self::Excess(excess) => excess.domain.is_none(),
             Self::Client { .. }
             | Self::Degradation
+            | Self::Unrepaired
             | Self::FencedController
             | Self::SecondEnsemble
             | Self::MirrorLink
@@ -67,6 +70,7 @@ impl Reason {
             Self::Excess(Excess { domain: Some(_), .. }) => {
                 Some("`sim audit` searches for the changes that survive such a failure.")
             }
+            Self::Unrepaired => Some("Only a repair of the failed part lets the cluster recover."),
             Self::Tolerable => Some("`sim audit` also tries several changes at once, and more servers."),
             Self::Client { has_better_gate: true, others_pass: true, .. } => {
                 Some("To leave out such clients, use --max-outage-outside.")
@@ -95,6 +99,8 @@ pub(super) struct Evidence<'a> {
     pub(super) goal: &'a Goal,
     pub(super) deployment: Deployment,
     pub(super) failures: &'a Failures,
+    /// Whether the run shows [`Reason::Unrepaired`].
+    pub(super) is_unrepaired: bool,
 }
 
 impl Evidence<'_> {
@@ -111,6 +117,9 @@ impl Evidence<'_> {
     fn reason_of(&self, figure: Figure) -> Reason {
         if figure == Figure::SplitBrainNs && self.result.impact.stale_controller_fenced == Some(true) {
             return Reason::FencedController;
+        }
+        if figure == Figure::NotRecovered && self.is_unrepaired {
+            return Reason::Unrepaired;
         }
         if !is_of_stalls(figure) {
             // A moment without enough replicas can lose records, however short it is.
@@ -272,6 +281,10 @@ pub(super) fn by_reason(reason: &Reason, singles: Singles) -> Classification {
         Reason::Degradation => {
             let evidence = "the run passes without the faults that only degrade a link, a disk or a CPU, from which \
                             Kafka does not fail over";
+            (Class::BeyondDesign, evidence.to_owned())
+        }
+        Reason::Unrepaired => {
+            let evidence = "every client is served at the end, and the cluster recovers without its permanent faults";
             (Class::BeyondDesign, evidence.to_owned())
         }
         Reason::FencedController => {

@@ -3,8 +3,8 @@
 
 use faultline_report::plan::Plan;
 use faultline_report::rerun::budget::{Budget, Untested};
-use faultline_report::result::RunResult;
 use faultline_report::result::class::{Class, Classification, is_of_mirror_lag};
+use faultline_report::result::{RunResult, open_outages};
 use faultline_types::observation::Observed;
 
 use super::Fix;
@@ -16,8 +16,9 @@ use super::search::Search;
 use super::tolerance::Failures;
 use crate::layout::Layout;
 
-/// Number of reruns that the reason takes: one counts the failed servers, and one leaves out some faults.
-const RUNS: u32 = 2;
+/// Number of reruns that the reason takes at most: one counts the failed servers, one leaves out the permanent faults,
+/// and one leaves out the degradations.
+const RUNS: u32 = 3;
 /// Factor by which they may exceed the events of a budget. A search may stop anywhere, but a class needs its reruns.
 const EVENTS_FACTOR: u64 = 4;
 
@@ -192,11 +193,26 @@ impl Search<'_> {
         Ok(if is_gone { Some(reason) } else { None })
     }
 
+    /// Returns whether a cluster that has not recovered serves all its clients, and lacks only what a permanent fault
+    /// has broken.
+    fn is_unrepaired(&mut self) -> Result<bool, Untested> {
+        let open = open_outages(self.result);
+        let mut repaired = self.plan.clone();
+        repaired.schedule.faults.retain(|timed| !timed.is_permanent());
+        if open.writes || open.reads || repaired.schedule.faults.len() == self.plan.schedule.faults.len() {
+            return Ok(false);
+        }
+        Ok(Figure::NotRecovered.of(&self.rerun(repaired)?.result) == 0)
+    }
+
     /// Explains the figures that failed.
     fn reason(&mut self, missed: &[Figure]) -> Result<Reason, Untested> {
         let (plan, failures) = (self.plan, self.failures()?);
         let deployment = plan.scenario.deployment();
-        let reason = Evidence { result: self.result, goal: &self.goal, deployment, failures: &failures }.reason(missed);
+        let is_unrepaired = missed.contains(&Figure::NotRecovered) && self.is_unrepaired()?;
+        let evidence =
+            Evidence { result: self.result, goal: &self.goal, deployment, failures: &failures, is_unrepaired };
+        let reason = evidence.reason(missed);
         // A slow server explains a wait, but never a loss.
         let may_be_slowness = !failures.degradations.is_empty() && missed.iter().copied().all(class::is_of_stalls);
         if !matches!(reason, Reason::Tolerable) || !may_be_slowness {

@@ -221,6 +221,7 @@ impl Row<'_> {
                 vec![own.and(self.shorter_requests()), self.fresher_metadata(Consumer)]
             }
             CauseId::StaleLeader | CauseId::Reconnect => vec![self.fresher_metadata(Producer)],
+            _ if self.kind == CauseKind::UndiscoveredPartition => vec![self.fresher_metadata(Consumer)],
             CauseId::ClientIsolated => vec![self.wider_bootstrap(client)],
             CauseId::ControllerUnreachable => vec![self.fresher_metadata(client)],
             _ if self.kind == CauseKind::SlowDualWrite => {
