@@ -70,7 +70,19 @@ pub(super) fn question(seed: u64) -> Question {
         }
         add("fail-over west".to_owned(), random);
     }
+    avoid_maintenance(&mut question);
     question
+}
+
+/// Kills a worker instead of stopping it, if the other faults only take brokers down. Such a command would ask for the
+/// check before maintenance, which covers a single cluster.
+fn avoid_maintenance(question: &mut Question) {
+    let takes_down = |fault: &Phrase| ["stop ", "kill ", "host-crash "].iter().any(|kind| fault.text.starts_with(kind));
+    if question.faults.iter().all(takes_down) && question.faults.iter().any(|fault| !fault.text.contains("mirror-")) {
+        for fault in &mut question.faults {
+            fault.text = fault.text.replace("stop ", "kill ");
+        }
+    }
 }
 
 /// Returns a question with gates, in which one of the clusters may also lose its records or its quorum.
@@ -84,6 +96,7 @@ pub(super) fn gated_question(seed: u64) -> Question {
         let cluster = random.pick(&["east", "east", "west"]);
         let text = random.pick(DISASTERS).replace("CLUSTER", cluster);
         question.faults.push(Phrase { text, at_ms });
+        avoid_maintenance(&mut question);
         // A limit on losses is the gate that a user would set against such a fault.
         if random.chance(1, 2) {
             question.gates = vec![Gate::Lost];
