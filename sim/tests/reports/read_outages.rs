@@ -265,3 +265,16 @@ fn consumers_that_a_failback_stops_are_not_an_outage() {
     let is_stop = |line: &Value| line["type"] == "timeline" && line["text"].to_string().contains("consumer-b-1 ");
     assert!(run.0.iter().any(is_stop), "the standby's consumer did not run");
 }
+
+#[test]
+fn a_group_that_has_not_learned_of_an_added_partition_is_the_cause() {
+    // The producer learns of the partition long before the consumer does.
+    let consumer = format!("{GROUP}, options: {{metadata.max.age.ms: 120000, auto.offset.reset: earliest}}");
+    let scenario = cluster("metadata.max.age.ms: 5000", &consumer, "")
+        .replace("faults: []", "steps: [{at: 5s, step: add-partitions, topic: topic-0, count: 3}]");
+    let run = Run::new(&scenario, 0);
+
+    let cause = &run.summary()["causes"][0];
+    assert_eq!(cause["kind"], "undiscovered-partition", "{cause:#}");
+    assert_contains(&cause["text"].to_string(), &["topic-0-2", "metadata.max.age.ms=120000"]);
+}

@@ -3,7 +3,7 @@
 use clap::CommandFactory;
 use sim::cli::args::Cli;
 
-use crate::common::{all_output, assert_contains, sim, sim_line, test_dir, text, write};
+use crate::common::{all_output, assert_contains, assert_exit, assert_refused, sim, sim_line, test_dir, text, write};
 
 /// Runs a command line whose words contain no spaces. Returns the exit status, and stdout followed by stderr.
 pub(crate) fn typed(line: &str) -> (Option<i32>, String) {
@@ -116,4 +116,16 @@ fn shared_flags_are_spelled_alike_in_all_commands() {
         command.get_subcommands().for_each(check);
     }
     check(&Cli::command());
+}
+
+#[test]
+fn a_fault_may_rely_on_the_flags_that_resize_the_workload() {
+    let directory = test_dir();
+    let run = |topics: &str, fault: &str| {
+        let words = ["run", "three-zones", "--seed=0", "--rate=1", "--partitions=1", topics, "--fault", fault];
+        sim(directory.path(), &words)
+    };
+    assert_exit(&run("--topics=1", "add-partitions topic=topic-0 count=2"), 0);
+    assert_exit(&run("--topics=3", "pause leader-of topic-2-0 for 2s"), 0);
+    assert_refused(&run("--topics=1", "add-partitions topic=topic-0 count=1"), "above the topic's 1");
 }

@@ -12,7 +12,7 @@ use faultline_scenario::yaml::phrase;
 use faultline_scenario::{Scenario, nearest};
 use faultline_types::time::Span;
 
-use super::changes::length;
+use super::changes::{Changes, length};
 use super::invocation::Invocation;
 use crate::Failure;
 
@@ -114,6 +114,22 @@ impl CutArgs {
             changed = without_abandoned_expectations(&changed);
         }
         Ok(changed)
+    }
+
+    /// Like [`Self::apply`], but a phrase may also rely on `--topics` and `--partitions`, which are applied later.
+    pub(crate) fn apply_with(
+        &self,
+        changes: &Changes,
+        mut scenario: Scenario,
+        remarks: &mut Vec<String>,
+        invocation: &Invocation,
+    ) -> Result<Scenario, Failure> {
+        let resizes = changes.topics.is_some() || changes.partitions.is_some();
+        if resizes && let Err(failure) = self.apply(scenario.clone(), &mut Vec::new(), invocation) {
+            // The flags may not fit the scenario's own faults, which says nothing about the phrases.
+            changes.of_workload(invocation).apply(&mut scenario).map_err(|_| failure)?;
+        }
+        self.apply(scenario, remarks, invocation)
     }
 
     fn only_cut(&self, scenario: &Scenario, text: &str) -> Result<Scenario, Failure> {

@@ -78,7 +78,7 @@ impl Selection<'_> {
     pub(crate) fn scenario(&self, invocation: &Invocation) -> Result<(Scenario, RepeatCommand, Vec<Census>), Failure> {
         let default = invocation.jars.default_scenario("stretch-cluster");
         let mut chosen = self.cluster.choose_with_wan(self.named, default, self.cut.cut.is_some(), invocation)?;
-        let mut scenario = self.cut.apply(chosen.scenario, &mut chosen.remarks, invocation)?;
+        let mut scenario = self.cut.apply_with(self.changes, chosen.scenario, &mut chosen.remarks, invocation)?;
         chosen.remarks.iter().for_each(output::print_stderr);
         change(&mut scenario, self.changes, invocation)?;
         invocation.jars.host(&mut scenario)?;

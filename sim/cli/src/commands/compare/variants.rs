@@ -77,7 +77,7 @@ pub(super) fn all(args: &CompareArgs, invocation: &Invocation) -> Result<(Vec<Va
                 scenario = under;
                 own.extend(more);
             }
-            let mut scenario = args.cut.apply(scenario, &mut own, invocation)?;
+            let mut scenario = args.cut.apply_with(&args.changes, scenario, &mut own, invocation)?;
             plan::change(&mut scenario, &args.changes, invocation)?;
             for remark in own {
                 if !remarks.contains(&remark) {

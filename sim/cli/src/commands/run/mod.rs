@@ -54,7 +54,14 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         return Ok(exit);
     }
     maintenance::check_input(args, &chosen, invocation)?;
-    let scenario = args.flags.cut.apply(chosen.scenario.clone(), &mut chosen.remarks, invocation)?;
+    // The check before maintenance takes a real cluster's topics as they are.
+    let may_be_check = !live.bootstrap_server.is_empty() || maintenance::is_planned_stop(&args.flags, invocation);
+    let (cut, scenario) = (&args.flags.cut, chosen.scenario.clone());
+    let scenario = if may_be_check {
+        cut.apply(scenario, &mut chosen.remarks, invocation)?
+    } else {
+        cut.apply_with(&args.flags.changes, scenario, &mut chosen.remarks, invocation)?
+    };
     let knows_coordinators = chosen.censuses.iter().any(coordinators::are_placed);
     let output = &args.flags.output;
     let mut checked = maintenance::check(args, live, gates, &scenario, &mut chosen, invocation)?;
