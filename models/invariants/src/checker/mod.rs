@@ -320,7 +320,13 @@ impl InvariantChecker {
         if let Some(why) = unreliable {
             check_log.not_checked(Invariant::Unseen, why);
         } else if !read_to_end && !self.records.is_empty() {
-            check_log.not_checked(Invariant::Unseen, "no consumer read a partition to the end");
+            // The members of a group share their partitions, so only other consumers make a final read.
+            let why = if views.roster.config.groups.is_empty() {
+                "no consumer read a partition to the end"
+            } else {
+                "it needs a final read by a consumer without a group; L-CONSUME covers the groups"
+            };
+            check_log.not_checked(Invariant::Unseen, why);
         }
         self.transactions.finish(is_early, views, &mut check_log);
         self.realtime_lag.finish(&mut check_log);
