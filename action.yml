@@ -12,7 +12,7 @@ inputs:
     description: One scenario file or project file per line.
     default: ""
   flags:
-    description: Further flags. For `fuzz`, they replace the default budget, gates and seeds.
+    description: Further flags. For `fuzz`, they replace the default seeds and `--allow known-bugs`.
     default: ""
   bin:
     description: The path of an installed `sim`. By default the action builds its own version once, and caches it.

@@ -46,5 +46,6 @@ schedule:
     - {at: 50s, for: 10s, fault: lose-disk, process: controller102}
 
 expect:
+  accept: [lost-metadata]
   permitted_losses: 10000
   steady_state: {controllers: 1, brokers: 3, under_replicated: 0, offline: 0}

@@ -87,3 +87,6 @@ schedule:
   faults:
     - {at: 60s, for: 7m, fault: host-crash, host: london}
     - {at: 6m, fault: fail-over, cluster: standby, within: 30s..90s}
+
+# London's brokers lose power together, and with it what they had not flushed.
+expect: {accept: [lost-records, lost-offsets]}

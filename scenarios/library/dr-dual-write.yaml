@@ -76,3 +76,6 @@ phases: {faults: 3m, quiet_limit: 2m}
 schedule:
   faults:
     - {at: 60s, for: 2m, fault: host-crash, host: london}
+
+# London's brokers lose power together, and with it what they had not flushed.
+expect: {accept: [lost-records]}

@@ -16,5 +16,6 @@ schedule:
     - {at: 105s, fault: remove-controller, process: controller102}
     - {at: 110s, fault: add-controller, process: controller102}
 expect:
+  accept: []
   permitted_losses: 0
   at_end: {controllers: 1, brokers: 3, under_replicated: 0, offline: 0}

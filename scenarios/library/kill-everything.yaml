@@ -8,4 +8,4 @@ cluster: {zookeeper: {version: 3.8.2}, kafka: {version: 3.6.2}}
 schedule:
   faults:
     - {at: 90s, for: 5s, fault: kill, process: [zk1, zk2, zk3, zk4, broker1, broker2, broker3, broker4]}
-expect: {permitted_losses: 0, registrations: 4, quorum_losses: 1, lossy_restarts: 0}
+expect: {accept: [], permitted_losses: 0, registrations: 4, quorum_losses: 1, lossy_restarts: 0}

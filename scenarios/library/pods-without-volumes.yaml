@@ -45,5 +45,6 @@ schedule:
     - {at: 50s, for: 10s, fault: lose-disk, process: zk2}
 
 expect:
+  accept: [lost-metadata, not-recovered]
   permitted_losses: 10000
   steady_state: {controllers: 1, brokers: 3, under_replicated: 0, offline: 0}

@@ -24,6 +24,7 @@ schedule:
       fault: host-crash
       host: [zk1.lon, zk2.lon, zk3.fra, zk4.fra, kafka1.lon, kafka2.lon, kafka3.fra, kafka4.fra]
 expect:
+  accept: [lost-records]
   throughout: {controllers: 0..1}
   sessions_expired: 4
   longest_outage: 20s..60s

@@ -9,5 +9,5 @@ base: wan-cut-one-controller
 schedule:
   faults:
     - {at: 10s, for: 20s, every: 1m, fault: stop, process: [broker1, broker2, broker3, broker4]}
-expect: {throughout: {brokers: 3..4, offline: 0}, registrations: 4, quorum_losses: 0}
+expect: {accept: [], throughout: {brokers: 3..4, offline: 0}, registrations: 4, quorum_losses: 0}
 phases:

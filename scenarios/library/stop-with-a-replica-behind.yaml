@@ -15,3 +15,4 @@ start:
 schedule:
   faults:
     - {at: 10s, for: 60s, fault: stop, process: broker1}
+expect: {accept: [unsafe-stop]}

@@ -19,5 +19,6 @@ schedule:
     - {at: 10s, for: 90s, fault: lose-disk, process: [controller101, controller102, broker1, broker2]}
     - {at: 30s, fault: remove-controller, process: controller101}
 expect:
+  accept: [not-recovered]
   longest_outage: ">= 90s"
   at_end: {controllers: 0, brokers:, under_replicated:, offline:}

@@ -24,6 +24,8 @@ schedule:
     # London's brokers are the last to reach ZooKeeper again. Without this, the order is left to chance.
     - {at: 74.2s, for: 10s, fault: cut, between: [[kafka1.lon, kafka2.lon], [zk1.lon, zk2.lon, zk3.fra, zk4.fra]]}
 expect:
+  # The set-up stops both of Frankfurt's brokers at once.
+  accept: [unsafe-stop]
   permitted_losses: 0
   quorum_losses: 1
   lossy_restarts: 0

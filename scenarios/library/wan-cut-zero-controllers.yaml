@@ -9,6 +9,7 @@ schedule:
   faults:
     - {at: 10s, for: 60s, fault: cut, between: [london, frankfurt]}
 expect:
+  accept: []
   throughout: {controllers: 1}
   controller_changes: 0
   registrations: 0

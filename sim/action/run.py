@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 PROJECT_FILES = ("faultline.yaml", "faultline.yml")
-FUZZ_FLAGS = "--allow known-bugs --max-lost 0 --seeds 0..200"
+# The name of a built-in scenario alone would give generated clusters.
+FUZZ_FLAGS = "--keep-configuration --allow known-bugs --seeds 0..200"
 # GitHub drops a summary of over 1 MiB.
 MAX_REPORT_BYTES = 800_000
 MAX_ERROR_CHARS = 2000
@@ -34,15 +35,6 @@ def lines(name: str) -> list[str]:
 def sim(*arguments: str) -> subprocess.CompletedProcess[str]:
     words = [os.environ["INPUT_BIN"], *arguments]
     return subprocess.run(words, capture_output=True, encoding="utf-8", errors="replace", check=False)
-
-
-def fuzz_with_defaults(*arguments: str) -> subprocess.CompletedProcess[str]:
-    """Fuzzes the loss of one site, or of one host if the cluster has only one site."""
-    # Only `sim` knows the sites. It refuses a budget that is too large before it runs or writes anything.
-    done = sim(*arguments, "--fault-budget", "one-site", *shlex.split(FUZZ_FLAGS))
-    if done.returncode == 2 and "--fault-budget one-site: " in done.stderr:
-        return sim(*arguments, "--fault-budget", "one-host", *shlex.split(FUZZ_FLAGS))
-    return done
 
 
 def error_headline(done: subprocess.CompletedProcess[str]) -> str:
@@ -71,13 +63,14 @@ def run(command: str, subject: str, selection: list[str], directory: Path) -> Re
         flags = [flag for flag in flags if flag != "--check"]
         done = sim(command, *selection, "--check", f"--page={directory}/audit.html", *flags)
     else:
-        arguments = [command, *selection, f"--out={directory}"]
-        # The project file has the budget and the gates.
-        done = sim(*arguments, *flags) if flags or is_project(selection) else fuzz_with_defaults(*arguments)
+        # The project file has its own acceptances.
+        if not flags and not is_project(selection):
+            flags = shlex.split(FUZZ_FLAGS)
+        done = sim(command, *selection, f"--out={directory}", *flags)
 
     # A signal gives a negative status.
     status = done.returncode if done.returncode >= 0 else 3
-    has_verdict = status in (0, 1) and done.stdout
+    has_verdict = status in (0, 1) and done.stdout or done.stdout.startswith("CANNOT JUDGE")
     headline = done.stdout.splitlines()[0] if has_verdict else error_headline(done)
     return Result(subject, status, headline, f"$ {shlex.join(done.args)}\n{done.stdout}\n{done.stderr}")
 

@@ -9,7 +9,7 @@
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::{env, fmt, io, thread};
 
 use faultline_audit_core::advice;
@@ -19,14 +19,16 @@ use faultline_record::threads::with_threads;
 use faultline_report::html::{self, Collector, Command, Page};
 use faultline_report::plan::Plan;
 use faultline_report::rerun::Budget;
+use faultline_report::result::RunResult;
+use faultline_report::result::answer::Status;
+use faultline_report::result::gates::Gates;
 use faultline_report::text::command::quoted;
 use faultline_scenario::build::BuildError;
 use faultline_scenario::{Scenario, Seeds};
-use faultline_types::observation::Observed;
 use rayon::prelude::*;
 use thiserror::Error;
 
-/// Prepares runs of a scenario that must pass every invariant and expectation.
+/// Prepares runs of a scenario that must not fail: each must pass its invariants and expectations, lose nothing, and recover.
 ///
 /// `scenario` is the path of a scenario file (relative to the crate under test), the name of a built-in scenario, or a
 /// [`Scenario`] built in Rust.
@@ -66,14 +68,14 @@ pub enum CheckError {
     NoSeeds(Range<u64>),
 }
 
-/// The run with the smallest seed that violated an invariant or an expectation.
+/// The run with the smallest seed that failed.
 #[derive(Clone, Debug)]
 pub struct Failure {
     /// The scenario's name.
     pub scenario: String,
     /// Its seed. The same seed gives the same run, on every machine.
     pub seed: u64,
-    /// The violated invariant, such as `R-LOG-MATCH`, or expectation.
+    /// The violated invariant, such as `R-LOG-MATCH`, the expectation, or the finding, such as `lost-records`.
     pub law: String,
     /// The verdict: the violation, its time and its impact.
     pub what: String,
@@ -186,7 +188,7 @@ impl Check {
     /// Executes the runs and asserts that all pass.
     ///
     /// # Panics
-    /// A run violates an invariant or an expectation; the message names its seed, replay file and HTML report. Also
+    /// A run fails; the message names its seed, replay file and HTML report. Also
     /// panics if the scenario is invalid or the seed range is empty.
     #[track_caller]
     pub fn assert_passes(self) {
@@ -205,22 +207,26 @@ impl Check {
     }
 }
 
-/// Returns the smallest failing seed. Seeds start in order, so every seed below a failure is always tried.
+/// Returns the smallest failing seed. Seeds start in order, so every seed below a failure is always tried. If no run
+/// has a verdict, nothing has passed either, and the first seed is returned.
 #[doc(hidden)]
 pub fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Option<u64> {
     let stop_at = AtomicU64::new(seeds.end);
+    let (first, has_verdict) = (seeds.start, AtomicBool::new(false));
     let fails = |seed: &u64| {
-        let run = Plan::new(Arc::clone(scenario), Seeds::from(*seed)).begin();
-        !run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())).judgement.is_clean()
+        let (_, result) = RunResult::without_causes(Plan::new(Arc::clone(scenario), Seeds::from(*seed)).begin());
+        has_verdict.fetch_or(result.status() != Status::CannotJudge, Ordering::Relaxed);
+        result.status() == Status::Fail
     };
     let threads = usize::try_from(seeds.end - seeds.start).unwrap_or(usize::MAX).min(jobs);
     let pending = seeds.take_while(|seed| *seed < stop_at.load(Ordering::Relaxed));
-    with_threads(threads, || {
+    let failed = with_threads(threads, || {
         let failures = pending.par_bridge().filter(fails).inspect(|seed| {
             stop_at.fetch_min(*seed, Ordering::Relaxed);
         });
         failures.min()
-    })
+    });
+    if has_verdict.into_inner() { failed } else { Some(first) }
 }
 
 /// The commands of `sim` that an HTML report suggests for its replay file, each after its purpose.
@@ -239,10 +245,18 @@ pub fn failure(plan: &Plan, dir: &Path, commands: &[(&'static str, &str)]) -> Op
         checkpoints.push(checkpoint);
         ControlFlow::Continue(())
     });
-    let (invariant, ..) = finished.judgement.first_broken(finished.outcome.ended)?;
+    let (mut judged, mut id) = (finished.clone(), None);
     let page = html::with_reruns(collector, &finished, |result, _| {
-        _ = advice::complete(plan, &finished, result, Budget::QUICK);
+        result.apply(&Gates::default(), &mut judged);
+        id = match &judged.outcome.violation {
+            Some(violation) => Some(violation.law.clone()),
+            None => (result.status() == Status::CannotJudge).then(|| result.findings()[0].kind.id().to_owned()),
+        };
+        if id.is_some() {
+            _ = advice::complete(plan, &judged, result, Budget::QUICK);
+        }
     });
+    let id = id?;
     let name = &plan.scenario.name;
     let file = |extension: &str| dir.join(format!("{name}-{seed}.{extension}"));
     let written = |path: PathBuf, written: Result<(), FileError>| match written {
@@ -251,14 +265,14 @@ pub fn failure(plan: &Plan, dir: &Path, commands: &[(&'static str, &str)]) -> Op
     };
     // If the directory cannot be created, writing the files reports the error.
     let _ = std::fs::create_dir_all(dir);
-    let record = plan.record(&finished, checkpoints);
+    let record = plan.record(&judged, checkpoints);
     let flt = file("flt").display().to_string();
     let command = |&(what, word): &(_, &str)| Command { what, text: format!("sim {}", quoted([word, &flt])) };
     let page = Page { commands: commands.iter().map(command).collect(), ..html::add_details(page, plan, plan.begin()) };
     Some(Failure {
         scenario: name.clone(),
         seed,
-        law: invariant,
+        law: id,
         what: page.verdict.clone(),
         replay: written(file("flt"), faultline_record::file::write(&file("flt"), &record)),
         page: written(file("html"), faultline_record::file::write_whole(&file("html"), html::html(&page).as_bytes())),

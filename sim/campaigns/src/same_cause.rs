@@ -46,7 +46,7 @@ pub struct ExaminedRun {
     pub outcome: Outcome,
     /// Its checkpoints.
     pub checkpoints: Vec<Checkpoint>,
-    /// `None` if it ran without gates, since most such runs violate an invariant and need no diagnosis.
+    /// `None` if it failed without being measured. Most runs without gates violate an invariant, and need no diagnosis.
     miss: Option<Miss>,
 }
 
@@ -55,16 +55,16 @@ impl ExaminedRun {
     pub fn new(plan: Plan, gates: Gates) -> Self {
         let mut checkpoints = Vec::new();
         let ended = guard(|| {
-            let keep = &mut |checkpoint| {
-                checkpoints.push(checkpoint);
-                ControlFlow::Continue(())
-            };
-            if gates.is_any() {
-                let (outcome, miss) = run(plan.begin(), &gates, keep);
-                return (outcome, Some(miss));
+            if gates == Gates::default() {
+                let Ok(outcome) =
+                    Simulator.run(&plan.scenario, plan.seeds, &plan.schedule, &mut keep_in(&mut checkpoints));
+                if outcome.violation.is_some() {
+                    return (outcome, None);
+                }
+                checkpoints.clear();
             }
-            let Ok(outcome) = Simulator.run(&plan.scenario, plan.seeds, &plan.schedule, keep);
-            (outcome, None)
+            let (outcome, miss) = run(plan.begin(), &gates, &mut keep_in(&mut checkpoints));
+            (outcome, Some(miss))
         });
         let (outcome, miss) = ended.unwrap_or_else(|panicked| (panicked.outcome(checkpoints.last().copied()), None));
         Self { plan, gates, outcome, checkpoints, miss }
@@ -96,6 +96,13 @@ impl SameCause {
     #[must_use]
     pub fn with_any_cause(self) -> Self {
         Self { original: self.original.map(|miss| Miss { cause: None, ..miss }), ..self }
+    }
+}
+
+fn keep_in(checkpoints: &mut Vec<Checkpoint>) -> impl FnMut(Checkpoint) -> ControlFlow<()> {
+    move |checkpoint| {
+        checkpoints.push(checkpoint);
+        ControlFlow::Continue(())
     }
 }
 

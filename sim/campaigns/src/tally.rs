@@ -61,7 +61,7 @@ impl Tally {
 
     /// Returns the statuses that occurred, the best first, each with its number of runs.
     pub(crate) fn statuses(&self) -> Vec<(Status, u64)> {
-        let counts = [Status::Pass, Status::Degraded, Status::Fail]
+        let counts = [Status::Pass, Status::Degraded, Status::CannotJudge, Status::Fail]
             .map(|status| (status, self.count(|run| run.status == status)));
         counts.into_iter().filter(|(_, runs)| *runs > 0).collect()
     }

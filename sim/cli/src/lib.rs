@@ -15,6 +15,8 @@ use std::panic::AssertUnwindSafe;
 use std::process::ExitCode;
 
 use clap::{ArgMatches, CommandFactory, FromArgMatches};
+use faultline_report::result::RunResult;
+use faultline_report::result::answer::Status;
 
 use self::commands::{
     audit, bridge, compare, defects, diff, dr, explain, export, fidelity, fuzz, import, kubernetes, merge, odds,
@@ -30,11 +32,11 @@ use self::output::{collisions, logging};
 /// Exit status of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// All invariants and expectations passed.
+    /// The verdict is `PASS` or `DEGRADED`.
     Clean = 0,
-    /// An invariant or an expectation was violated.
+    /// The verdict is `FAIL`, or a gate was missed.
     Broken = 1,
-    /// The input was invalid.
+    /// The input was invalid, or did not suffice for a verdict.
     BadInput = 2,
     /// An internal error, a run that is not deterministic, or a replay that diverges from this build's recording.
     Internal = 3,
@@ -43,6 +45,16 @@ pub enum Exit {
 }
 
 impl Exit {
+    const CANNOT_JUDGE: Self = Self::BadInput;
+
+    /// Returns the exit status of a run that has been checked against its gates.
+    fn of(result: &RunResult) -> Self {
+        if result.gates().rejects(result.status()) && result.allowed_bugs().is_empty() {
+            return Self::Broken;
+        }
+        result.status().into()
+    }
+
     /// Reports errors in writing additional output files. These errors change the exit status only if it would be 0, so
     /// they never hide a violation.
     fn with_output_errors(self, failures: impl IntoIterator<Item = Failure>) -> Self {
@@ -50,6 +62,16 @@ impl Exit {
             let otherwise = failure.report();
             if exit == Self::Clean { otherwise } else { exit }
         })
+    }
+}
+
+impl From<Status> for Exit {
+    fn from(status: Status) -> Self {
+        match status {
+            Status::Pass | Status::Degraded => Self::Clean,
+            Status::CannotJudge => Self::CANNOT_JUDGE,
+            Status::Fail => Self::Broken,
+        }
     }
 }
 

@@ -107,6 +107,7 @@ pub fn html(report: &Report) -> String {
         badge: match report.status() {
             Status::Pass => "PASS",
             Status::Degraded => "DEGRADED",
+            Status::CannotJudge => "CANNOT JUDGE",
             Status::Fail => "FAIL",
         },
         headline: report.headline(),

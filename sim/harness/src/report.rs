@@ -224,7 +224,7 @@ impl Report {
         let row = |outcome: &Outcome| {
             let tone = match outcome.status {
                 Status::Pass => Tone::Good,
-                Status::Degraded => Tone::Slight,
+                Status::Degraded | Status::CannotJudge => Tone::Slight,
                 Status::Fail => Tone::Bad,
             };
 

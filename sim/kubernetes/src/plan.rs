@@ -58,7 +58,7 @@ impl JobPlan {
         options: Options,
         spec: &Spec,
         base: &Scenario,
-        measured: bool,
+        diagnoses: bool,
         gates: &Gates,
         time: Option<Duration>,
     ) -> Result<Self, Error> {
@@ -74,7 +74,7 @@ impl JobPlan {
         let per_shard = if is_hosted(base) { HOSTED_SEEDS_PER_SHARD } else { DEFAULT_SEEDS_PER_SHARD };
         let task = Task {
             spec: spec.clone(),
-            measured,
+            diagnoses,
             gates: *gates,
             shards: shard_count(options.shards, spec, (to - spec.from).div_ceil(per_shard))?,
         };
@@ -87,7 +87,7 @@ impl JobPlan {
             )));
         }
 
-        let identity = serde_json::to_string(&(spec, measured, gates)).map_err(anyhow::Error::from)?;
+        let identity = serde_json::to_string(&(spec, diagnoses, gates)).map_err(anyhow::Error::from)?;
         let name = format!("{}-{:016x}", options.job_prefix, Fingerprint::of(&identity));
 
         let threads = options.cpu.div_ceil(1000);

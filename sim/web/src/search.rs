@@ -12,6 +12,7 @@ use faultline_report::result::gates::{Gates, is_gate};
 use faultline_report::result::scorecard::harm;
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::FaultBudget;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_scenario::swarm::{Configuration, Profile, Swarm};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -38,7 +39,8 @@ pub(crate) enum Wanted {
 
 impl Wanted {
     fn gates(self) -> Gates {
-        let mut gates = Gates::default();
+        // Any other harm would end the search before it has found the wanted one.
+        let mut gates = Gates::default().accepting(DecisiveFindings::ALL);
         match self {
             Self::DataLoss => gates.limits.max_lost = Some(0),
             Self::SplitBrain => gates.fail_on_split_brain = true,

@@ -92,7 +92,7 @@ impl FigureBound {
     }
 
     /// Returns whether it stands for a gate such as `--deny ID`, which applies to any cluster.
-    pub(super) fn is_gate(&self) -> bool {
+    pub fn is_gate(&self) -> bool {
         self.is_outside_gate() || self.name().is_some_and(|name| DENIABLE.contains(&name))
     }
 

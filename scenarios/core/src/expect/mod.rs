@@ -1,6 +1,7 @@
 //! Expectations: a scenario's bounds on the measurements of a run, checked in addition to the invariants.
 
 mod check;
+mod decisive;
 pub mod impact;
 mod schedule;
 
@@ -15,13 +16,16 @@ use crate::topology::SiteId;
 use crate::units::{Share, show_span};
 
 pub use check::{Check, Measure, Severity};
+pub use decisive::DecisiveFindings;
 
 /// A scenario's expectations. An unmet one fails the run, like an invariant violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Expect {
-    /// Number of acknowledged records that may be lost. If set, losses are checked even where the configuration allows
-    /// them (`acks=1`, unclean election). With `None`, only losses that the configuration rules out fail the run.
+    /// Number of acknowledged records that may be lost.
     pub permitted_losses: Option<u64>,
+    /// The findings that the scenario's own faults are meant to cause, and that therefore do not fail its runs.
+    #[serde(default, skip_serializing_if = "DecisiveFindings::is_empty")]
+    pub accept: DecisiveFindings,
     /// Invariants that are expected to be violated, without duplicates. Their violations count as allowed, and the run
     /// continues.
     pub known_breaches: Vec<Invariant>,

@@ -11,22 +11,22 @@ impl Scenario {
     /// Removes the expectations that were written for the scenario's `faults`. Call this before replacing the faults.
     /// Returns a note that lists the removed expectations, or `None` if there are none.
     ///
-    /// - Removed: event counts such as `sessions_expired`, all `throughout` bounds, checks with a time window, and any
-    ///   bound that only a disturbed cluster meets.
+    /// - Removed: event counts such as `sessions_expired`, all `throughout` bounds, checks with a time window, any
+    ///   bound that only a disturbed cluster meets, and the accepted findings.
     /// - Kept: objectives that apply under any fault. These are `steady_state`, `permitted_losses`, `at_end` bounds
     ///   that describe a healthy cluster, limits on service levels, and checks of the whole run.
     ///
-    /// A scenario without explicit faults keeps everything, since its expectations cannot have been written for a
-    /// particular schedule.
+    /// A scenario without explicit faults keeps its bounds, since they cannot have been written for a particular
+    /// schedule.
     pub fn drop_schedule_expectations(&mut self) -> Option<String> {
-        if self.faults.is_empty() {
-            return None;
-        }
         let mut dropped = Vec::new();
+        let has_faults = !self.faults.is_empty();
         *self = self.in_each_cluster(|scenario| {
             let cluster =
                 if scenario.others.is_empty() { String::new() } else { format!("{}: ", scenario.cluster_name) };
-            dropped.extend(scenario.drop_in_cluster().into_iter().map(|text| format!("{cluster}{text}")));
+            let mut own = if has_faults { scenario.drop_in_cluster() } else { Vec::new() };
+            own.extend(std::mem::take(&mut scenario.expect.accept).ids().map(|id| format!("accept {id}")));
+            dropped.extend(own.into_iter().map(|text| format!("{cluster}{text}")));
         });
         let name = &self.name;
         let list = dropped.join("; ");

@@ -414,6 +414,7 @@ fn expect() -> Json {
     former["deprecated"] = json!(true);
     let others = [
         ("permitted_losses", whole()),
+        ("accept", list(choice(crate::expect::DecisiveFindings::IDS))),
         ("known_violations", list(choice(invariants()))),
         ("known_breaches", former),
         ("checks", list(check)),

@@ -7,7 +7,7 @@ use faultline_types::time::Span;
 use super::fields::{Fields, Item, unknown};
 use super::guests::metric_check;
 use crate::expect::impact::FigureBound;
-use crate::expect::{Bound, Check, Expect, Figure, Gauge, Level, Measure, Severity, Total, Unit};
+use crate::expect::{Bound, Check, DecisiveFindings, Expect, Figure, Gauge, Level, Measure, Severity, Total, Unit};
 use crate::topology::Topology;
 use crate::units;
 
@@ -15,6 +15,7 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
     let mut fields = item.fields();
     let mut expect = Expect {
         permitted_losses: fields.optional("permitted_losses").and_then(|losses| losses.integer(0..=u64::MAX)),
+        accept: fields.optional("accept").map(|item| findings(&item)).unwrap_or_default(),
         known_breaches: fields.optional("known_violations").map(|item| invariants(&item)).unwrap_or_default(),
         steady_state: gauges(&mut fields, "steady_state", topology),
         throughout: gauges(&mut fields, "throughout", topology),
@@ -37,6 +38,12 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
     }
     fields.finish();
     expect
+}
+
+fn findings(item: &Item<'_>) -> DecisiveFindings {
+    let words = DecisiveFindings::IDS.map(|id| (id, id));
+    let listed = Vec::from_iter(item.list().iter().filter_map(|item| item.choice(&words)));
+    DecisiveFindings::of(|id| listed.contains(&id))
 }
 
 /// Returns every name by which a file can refer to an invariant. A renamed invariant has two: its current name

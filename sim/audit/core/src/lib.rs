@@ -57,6 +57,8 @@ use faultline_analysis::timeline::phases::Phase;
 use faultline_report::plan::Plan;
 use faultline_report::rerun::bugs;
 use faultline_report::result::answer::{NamedCause, Status};
+use faultline_report::result::gates::Gates;
+use faultline_report::result::limits::Limits;
 use faultline_report::result::scorecard::{Scorecard, harm};
 use faultline_report::result::{Finding, Kind as FindingKind, RunResult};
 use faultline_run::run::{Finished, Run};
@@ -97,6 +99,8 @@ pub struct Trial {
     seed: u64,
     /// Whether the failure found no target, and so proves nothing.
     hit_nothing: bool,
+    /// Whether an invariant or an expectation failed.
+    is_violated: bool,
     metrics: Scorecard,
     findings: Vec<Finding>,
     /// Write outage of the producers that are not in an isolated site.
@@ -122,6 +126,12 @@ pub struct Outcome {
     pub failure: String,
     /// The worst verdict.
     pub status: Status,
+    /// Whether an invariant was violated with any seed.
+    #[serde(skip)]
+    pub is_violated: bool,
+    /// The known bugs to which reruns have tied that violation.
+    #[serde(skip)]
+    pub bugs: Vec<Defect>,
     /// The worst effect of the worst seed.
     pub headline: String,
     /// The seed with the worst result.
@@ -149,6 +159,21 @@ pub struct Outcome {
     /// The seeds with which writes stayed unavailable on the surviving side for as long as the failure lasted.
     #[serde(skip)]
     pub blocked_seeds: Vec<u64>,
+}
+
+impl Outcome {
+    /// Returns whether its violation comes from bugs that the gates allow. Only a bug's name excuses its losses.
+    pub fn has_allowed_bugs(&self, gates: &Gates, goal: &Goal) -> bool {
+        let has_loss = self.lost_records > goal.max_lost;
+        let is_allowed = |bug: &Defect| gates.allowed_bugs.has(*bug) && !(has_loss && gates.unnamed_bugs.has(*bug));
+        !self.bugs.is_empty() && self.bugs.iter().all(is_allowed)
+    }
+
+    /// Returns whether allowed bugs explain that it misses the goal. Only a bug's name excuses a missed limit.
+    pub fn misses_through_allowed_bugs(&self, gates: &Gates, goal: &Goal) -> bool {
+        let is_too_late = self.covered_outage_ns > goal.max_outage;
+        self.has_allowed_bugs(gates, goal) && !(is_too_late && self.bugs.iter().any(|bug| gates.unnamed_bugs.has(*bug)))
+    }
 }
 
 /// The audit was interrupted.
@@ -187,7 +212,14 @@ impl Audit<'_> {
                 && trial.metrics.lost_records <= goal.max_lost
         };
 
-        let badness = |trial: &Trial| (trial.metrics.status, harm(&trial.metrics, &trial.metrics.more));
+        // A limit of zero is the default, under which a loss fails by itself.
+        let gates =
+            Gates::from(Limits { max_lost: Some(goal.max_lost).filter(|limit| *limit > 0), ..Limits::default() });
+        let status = |trial: &Trial| {
+            let is_failed = trial.is_violated || trial.metrics.lost_records > goal.max_lost;
+            if is_failed { Status::Fail } else { gates.status(&trial.metrics, &trial.metrics.more) }
+        };
+        let badness = |trial: &Trial| (trial.is_violated, status(trial), harm(&trial.metrics, &trial.metrics.more));
         // `max_by_key` returns the last of equals, so the reversal picks the first seed.
         let worst = trials.iter().rev().max_by_key(|trial| badness(trial)).expect("an audit has a seed");
 
@@ -204,7 +236,9 @@ impl Audit<'_> {
         Outcome {
             kind: failure.kind,
             failure: failure.name.clone(),
-            status: worst.metrics.status,
+            status: status(worst),
+            is_violated: worst.is_violated,
+            bugs: Vec::new(),
             headline: worst.metrics.headline.clone(),
             worst_seed: worst.seed,
             write_outage_ns: if never_resumed { None } else { Some(longest(|trial| trial.metrics.write_outage_ns)) },
@@ -223,8 +257,8 @@ impl Audit<'_> {
 }
 
 /// Reruns the worst seed of a failure that violated an invariant, and puts the causes of the violation first.
-/// Returns the known bugs behind it. `likely` are those of a similar failure.
-fn attribute(outcome: &mut Outcome, failure: &Failure, likely: &[Defect]) -> Vec<Defect> {
+/// `likely` are the known bugs behind a similar failure.
+fn attribute(outcome: &mut Outcome, failure: &Failure, likely: &[Defect]) {
     let plan = Plan::new(failure.scenario.clone(), outcome.worst_seed.into());
     let (finished, mut result) = RunResult::of_run(plan.begin());
     let of_violation = |result: &RunResult| -> Vec<NamedCause> {
@@ -236,7 +270,7 @@ fn attribute(outcome: &mut Outcome, failure: &Failure, likely: &[Defect]) -> Vec
     bugs::attribute_violation(&plan, &finished, &mut result, likely);
     outcome.causes.retain(|cause| untested.iter().all(|replaced| replaced.id != cause.id));
     outcome.causes.splice(0..0, of_violation(&result));
-    result.bugs
+    outcome.bugs = result.bugs;
 }
 
 fn trial(failure: &Failure, seed: u64) -> Trial {
@@ -284,6 +318,7 @@ fn evaluate(failure: &Failure, seed: u64, (finished, result): &(Finished, RunRes
         seed,
         without_deliveries,
         hit_nothing: result.findings().iter().any(is_untested),
+        is_violated: result.has_failed_check(),
         failed_step: failed.map(|step| format!("{}: {}", step.text, step.detail)),
         findings: result.findings().to_vec(),
         partitions,

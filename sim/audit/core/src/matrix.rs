@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use faultline_report::result::Finding;
-use faultline_report::result::answer::{NamedCause, Status};
+use faultline_report::result::answer::NamedCause;
 use faultline_report::result::scorecard::{MoreMetrics, Scorecard};
 use faultline_scenario::Scenario;
 use faultline_types::time::Span;
@@ -72,7 +72,7 @@ impl Matrix {
         let mut matrix = Self::run(audit, &sample, &failures, &seeds)?;
 
         for (outcome, failure) in matrix.outcomes.iter_mut().zip(&failures) {
-            if outcome.status == Status::Fail {
+            if outcome.is_violated {
                 attribute(outcome, failure, &[]);
             }
             translate(outcome, &sample);

@@ -2,7 +2,6 @@
 
 use faultline_analysis::timeline::many;
 use faultline_audit_core::{Audit, Executor, Matrix, Outcome, rerun_goal};
-use faultline_report::result::answer::Status;
 use faultline_scenario::Scenario;
 use faultline_scenario::not_simulated::first_few;
 use serde_json::{Value, json};
@@ -127,7 +126,7 @@ impl Confirmation {
         for outcome in &current.outcomes {
             let own = on_models.iter().find(|other| other.failure == outcome.failure);
             let is_new_miss = !is_met(outcome) && own.is_none_or(is_met);
-            if is_new_miss || outcome.status == Status::Fail && own.is_none_or(|it| it.status != Status::Fail) {
+            if is_new_miss || outcome.is_violated && own.is_none_or(|own| !own.is_violated) {
                 worse.push(Outcome { failure: format!("{} on {release}", outcome.failure), ..outcome.clone() });
             }
         }
@@ -156,7 +155,7 @@ impl Confirmation {
 }
 
 fn is_met(outcome: &Outcome) -> bool {
-    outcome.meets_goal != Some(false) && outcome.status != Status::Fail
+    outcome.meets_goal != Some(false) && !outcome.is_violated
 }
 
 fn describe(outcome: &Outcome) -> String {

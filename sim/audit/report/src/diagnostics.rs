@@ -1,14 +1,18 @@
 //! An audit's findings under the user's policy: their severity, the line that causes each, and the exit status.
 
-use faultline_analysis::impact::CauseId;
-use faultline_audit_core::Outcome;
 use faultline_audit_core::analysis::{Problem, Weakness};
 use faultline_audit_core::classes::Loss;
+use faultline_audit_core::failure::Kind as FailureKind;
+use faultline_audit_core::{Goal, Outcome};
 use faultline_campaigns::fuzz::annotate::{data, property};
 use faultline_import::extreme_value;
 use faultline_report::result::answer::NamedCause;
+use faultline_report::result::answer::Status;
+use faultline_report::result::gates::Gates;
+use faultline_report::result::{Finding, Kind};
 use faultline_scenario::advice::Risk;
 use faultline_scenario::census::{Fact, Origin};
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_scenario::units::show_span;
 use faultline_types::defect::Defect;
 use faultline_types::id::Topic;
@@ -199,14 +203,15 @@ impl Report {
                 }
             }
 
-            let rows = cluster.matrix.outcomes.iter().zip(&cluster.matrix.runs);
-            for (outcome, runs) in rows.filter(|(outcome, _)| outcome.meets_goal.is_some()) {
+            for (outcome, runs) in cluster.matrix.outcomes.iter().zip(&cluster.matrix.runs) {
+                let Some(gates) = self.gates_of(cluster, outcome) else { continue };
                 let missed = runs.iter().find_map(|(figures, findings)| {
-                    let gate = self.gates.first_failure(&figures.metrics, &figures.more).map(|(_, text)| text);
-                    let mut denied =
-                        findings.iter().filter(|finding| self.policy.denies_without_gate(finding.kind.id()));
-                    let denied = denied.find(|finding| finding.is_deniable());
-                    gate.or(denied.map(|finding| format!("{} (limit: --deny {})", finding.text, finding.kind.id())))
+                    let gate = gates.first_failure(&figures.metrics, &figures.more).map(|(_, text)| text);
+                    let is_denied = |finding: &&Finding| {
+                        finding.is_deniable() && self.policy.denies_without_gate(finding.kind.id())
+                    };
+                    let denied = findings.iter().find(is_denied).filter(|_| outcome.meets_goal.is_some());
+                    denied.map(|finding| format!("{} (limit: --deny {})", finding.text, finding.kind.id())).or(gate)
                 });
                 if let Some(text) = missed {
                     all.push(cluster.labelled(&format!("{}: {text}", outcome.failure)));
@@ -216,12 +221,32 @@ impl Report {
         all
     }
 
-    /// Returns whether reruns have tied a failure's violation to known bugs, all of which are allowed.
-    pub(super) fn has_allowed_bug(&self, outcome: &Outcome) -> bool {
-        let causes = outcome.causes.iter().filter(|cause| cause.id == CauseId::KnownDefect.word());
-        let words = Vec::from_iter(causes.flat_map(|cause| cause.text.split([' ', ',', ':'])));
-        let named = Vec::from_iter(Defect::ALL.iter().filter(|bug| words.contains(&bug.word())));
-        !named.is_empty() && named.into_iter().all(|bug| self.gates.allowed_bugs.has(*bug))
+    /// Returns the gates that a failure's runs must pass besides the goal; `None` if the goal leaves it out.
+    fn gates_of(&self, cluster: &Cluster, outcome: &Outcome) -> Option<Gates> {
+        let [loss, recovery] = [Kind::LostRecords, Kind::NotRecovered].map(|kind| DecisiveFindings::only(kind.id()));
+        if outcome.meets_goal == Some(false) || outcome.has_allowed_bugs(&self.gates, &cluster.goal) {
+            // The miss or the bug accounts for all of its harm.
+            return outcome.meets_goal.map(|_| self.gates.accepting(DecisiveFindings::ALL));
+        }
+        if outcome.meets_goal == Some(true) {
+            return Some(self.gates.accepting(loss | recovery));
+        }
+
+        // The goal sets no limit on the outage in such a failure. But one that is no larger must not lose data.
+        let is_of_host = |kind: &FailureKind| {
+            matches!(kind, FailureKind::BrokerKilled | FailureKind::ControllerKilled | FailureKind::RollingRestart)
+        };
+        let is_larger = outcome.kind == FailureKind::SiteLost
+            || !is_of_host(&outcome.kind) && cluster.goal.survive.iter().all(is_of_host);
+        if is_larger {
+            return None;
+        }
+        let allows = |id| self.policy.allows(id);
+        let is_loss_accepted = outcome.lost_records <= cluster.goal.max_lost
+            || outcome.causes.iter().any(|cause| allows(&cause.id))
+            || cluster.analysis.findings.iter().any(|weakness| weakness.loses_data() && allows(weakness.problem.id()));
+        let gates = Gates::default().accepting(self.gates.accepted | recovery);
+        Some(if is_loss_accepted { gates.accepting(loss) } else { gates })
     }
 
     /// Returns whether the goal is met, or missed only through allowed findings.
@@ -237,6 +262,18 @@ impl Report {
             && self.overload().is_none()
     }
 
+    /// Returns whether the user has accepted each way in which a failure's runs miss the goal.
+    fn accepts_harm(&self, outcome: &Outcome, goal: &Goal) -> bool {
+        let accepts = |kind: Kind| self.policy.allows(kind.id());
+        let service = match outcome.recovery_ns {
+            None => accepts(Kind::NotRecovered),
+            Some(_) => outcome.covered_outage_ns <= goal.max_outage || accepts(Kind::WriteOutage),
+        };
+        service
+            && outcome.status != Status::CannotJudge
+            && (outcome.lost_records <= goal.max_lost || accepts(Kind::LostRecords))
+    }
+
     /// Returns whether an allowed weakness or bug explains each of a cluster's misses.
     fn accepts(&self, cluster: &Cluster) -> bool {
         let is_explained = |(outcome, loss): (&Outcome, &Option<Loss>)| {
@@ -246,8 +283,9 @@ impl Report {
                 applies && (weakness.loses_data() || outcome.lost_records <= cluster.goal.max_lost)
             };
             outcome.meets_goal != Some(false)
-                || self.has_allowed_bug(outcome)
+                || outcome.misses_through_allowed_bugs(&self.gates, &cluster.goal)
                 || cluster.analysis.misses().any(explains)
+                || self.accepts_harm(outcome, &cluster.goal)
         };
 
         cluster.unread.is_empty()

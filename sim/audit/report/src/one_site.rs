@@ -134,7 +134,7 @@ impl Report {
     /// Describes the reason why this audit would fail with `--check`, if one is known.
     fn harm(&self) -> Option<String> {
         let cluster = &self.clusters[0];
-        let violation = cluster.violated().find(|outcome| !self.has_allowed_bug(outcome));
+        let violation = cluster.violated().find(|outcome| !outcome.has_allowed_bugs(&self.gates, &cluster.goal));
         cluster
             .worst_miss()
             .or_else(|| self.overload())

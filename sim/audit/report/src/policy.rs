@@ -3,19 +3,17 @@
 //! A denied finding of a simulated run becomes a gate or an expectation, so that replay files and campaigns store it.
 
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE};
-use faultline_report::result::gates::Gates;
+use faultline_report::result::gates::{Gates, KNOWN_BUGS};
 use faultline_report::result::{CRASH_LOOP, Kind, LOST_COPIES, LOST_EVERYWHERE, NEVER_CATCHES_UP, SHUTDOWN_CUT_SHORT};
 use faultline_scenario::Scenario;
 use faultline_scenario::budget::IsrRisks;
 use faultline_scenario::expect::impact::FigureBound;
-use faultline_scenario::expect::{self, Bound, Figure};
+use faultline_scenario::expect::{self, Bound, DecisiveFindings, Figure};
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::time::Span;
 
 use crate::catalog::{self, Class, Entry, Severity};
 
-/// The id that stands for all known bugs.
-pub const KNOWN_BUGS: &str = "known-bugs";
 /// The id that leaves the times at which a leader is stranded out of a campaign's `--max-outage-outside`.
 pub const STRANDED_LEADER: &str = "stranded-leader";
 /// The id that stands for every warning of a run.
@@ -96,7 +94,7 @@ impl Policy {
     /// The message names the first that it cannot.
     pub fn check(&self, scope: Scope) -> Result<(), String> {
         if self.denies_degraded && scope == Scope::Migration {
-            return Err("--deny degraded: the audit of a migration has only its goal; use --check".to_owned());
+            return Err("--deny degraded: the audit of a migration has only its goal".to_owned());
         }
         if self.allows_stranded_leader && scope != Scope::Campaign {
             return Err(format!("--allow {STRANDED_LEADER}: only `sim fuzz` generates such faults"));
@@ -127,6 +125,8 @@ impl Policy {
             }
             (Class::Invariant(_) | Class::Bug(_) | Class::Cause, _) => return None,
             (Class::Run(_), Scope::Migration) => "the audit of a migration has only its goal",
+            // Denying such a finding changes nothing, since it counts anyway.
+            (Class::Run(kind), _) if DecisiveFindings::ALL.has(kind.id()) => return None,
             (Class::Run(_), _) if !is_denied && self.denies_degraded => {
                 "--deny degraded makes no exception; deny the other findings by their ids"
             }
@@ -180,7 +180,7 @@ impl Policy {
             || self.denied_kinds().any(|kind| figure(kind).is_some())
     }
 
-    /// Adds the allowed bugs, and the gates for denied findings.
+    /// Adds the allowed bugs and findings, and the gates for denied findings.
     pub fn add_to(&self, mut gates: Gates) -> Gates {
         gates.limits.fail_on_degraded |= self.denies_degraded;
         for kind in self.denied_kinds() {
@@ -194,13 +194,14 @@ impl Policy {
         }
 
         let has = |entries: &[Entry], bug| entries.iter().any(|entry| entry.class == Class::Bug(bug));
-        let is_allowed = |bug: Defect| {
-            (self.allows_all_bugs || gates.allowed_bugs.has(bug) || has(&self.allowed, bug)) && !has(&self.denied, bug)
-        };
-        // Collecting the allowed bugs into a set would add those that they imply.
-        let all: Defects = Defect::ALL.iter().copied().collect();
-        gates.allowed_bugs = all.iter().filter(|bug| !is_allowed(*bug)).fold(all, Defects::without);
-        gates
+        let is_named = |bug| has(&self.allowed, bug) || gates.allowed_bugs.has(bug) && !gates.unnamed_bugs.has(bug);
+        let is_allowed =
+            |bug| (self.allows_all_bugs || gates.allowed_bugs.has(bug) || is_named(bug)) && !has(&self.denied, bug);
+        Gates {
+            allowed_bugs: exactly(is_allowed),
+            unnamed_bugs: exactly(|bug| is_allowed(bug) && !is_named(bug)),
+            ..gates.accepting(DecisiveFindings::of(|id| self.allows(id)))
+        }
     }
 
     /// Adds an expectation to the scenario for each denied finding without a gate.
@@ -223,11 +224,19 @@ impl Policy {
     }
 }
 
+/// Returns the bugs for which `is_member` holds. Collecting them into a set would add those that they imply.
+pub fn exactly(is_member: impl Fn(Defect) -> bool) -> Defects {
+    let all: Defects = Defect::ALL.iter().copied().collect();
+    all.iter().filter(|bug| !is_member(*bug)).fold(all, Defects::without)
+}
+
 /// Returns the meanings of an id that can be allowed or denied. `group` is a further id to suggest.
 fn findings(id: &str, group: &'static str) -> Result<Vec<Entry>, String> {
     let mut entries = catalog::named(id, &[group])?;
     entries.retain(|entry| match entry.class {
-        Class::Run(kind) => entry.severity == Severity::Warning || figure(kind).is_some(),
+        Class::Run(kind) => {
+            entry.severity == Severity::Warning || figure(kind).is_some() || DecisiveFindings::ALL.has(kind.id())
+        }
         class => class != Class::Cause,
     });
     if entries.is_empty() {
@@ -321,7 +330,8 @@ mod tests {
             ("metadata-starvation", "", Scope::Run, true),
             ("", "failed-sends", Scope::Run, true),
             ("", "failed-sends", Scope::Stored, false),
-            ("", "lost-offsets", Scope::Run, false),
+            ("", "failed-step", Scope::Run, false),
+            ("lost-offsets", DEGRADED, Scope::Stored, true),
             ("", "no-commits", Scope::Session, true),
             ("failed-sends", DEGRADED, Scope::Run, false),
         ] {

@@ -121,11 +121,24 @@ impl Report {
     /// Returns the number of failures that violated an invariant. They fail the command even if the goal is met. A
     /// known bug in a failure that the goal does not cover is only reported, as is an allowed one.
     pub fn violations(&self) -> usize {
-        self.clusters
-            .iter()
-            .flat_map(Cluster::violated)
-            .filter(|outcome| !is_excused(outcome) && !self.has_allowed_bug(outcome))
-            .count()
+        let counts = |cluster: &Cluster| {
+            let is_allowed = |outcome: &Outcome| outcome.has_allowed_bugs(&self.gates, &cluster.goal);
+            cluster.violated().filter(|outcome| !is_excused(outcome) && !is_allowed(outcome)).count()
+        };
+        self.clusters.iter().map(counts).sum()
+    }
+
+    /// Returns the status that decides the command's exit status.
+    pub fn status(&self) -> Status {
+        if self.violations() > 0 || !self.denied().is_empty() {
+            Status::Fail
+        } else if self.is_undecided() {
+            Status::CannotJudge
+        } else if self.is_accepted() {
+            Status::Pass
+        } else {
+            Status::Fail
+        }
     }
 }
 
@@ -147,7 +160,7 @@ impl Cluster {
     }
 
     pub(super) fn violated(&self) -> impl Iterator<Item = &Outcome> {
-        self.matrix.outcomes.iter().chain(self.worse_on_kafka()).filter(|outcome| outcome.status == Status::Fail)
+        self.matrix.outcomes.iter().chain(self.worse_on_kafka()).filter(|outcome| outcome.is_violated)
     }
 
     /// Returns the rest of the headline `CANNOT JUDGE`, if the verdict depends on something unread.

@@ -7,7 +7,7 @@ use faultline_audit_core::change;
 use faultline_audit_core::failure::Kind;
 use faultline_audit_core::search::MAX_CANDIDATES;
 use faultline_audit_core::{Goal, Outcome};
-use faultline_report::result::answer::{MAX_PASSING_READ_OUTAGE, Status};
+use faultline_report::result::answer::MAX_PASSING_READ_OUTAGE;
 use faultline_report::result::marks::Marks;
 use faultline_scenario::census::Platform;
 use faultline_scenario::not_simulated::{affects_failover, first_few};
@@ -346,7 +346,7 @@ impl Cluster {
     fn simulated_miss(&self) -> Option<String> {
         let first = self.missed().next()?;
         // A run's own headline may be about a longer read outage, which the goal does not limit.
-        let is_only_late = first.lost_records == 0 && first.recovery_ns.is_some() && first.status != Status::Fail;
+        let is_only_late = first.lost_records == 0 && first.recovery_ns.is_some() && !first.is_violated;
         if is_only_late && first.covered_outage_ns > self.goal.max_outage {
             return Some(format!("{}: writes stall for {}", first.failure, about(first.covered_outage_ns)));
         }

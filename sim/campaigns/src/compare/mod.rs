@@ -9,14 +9,15 @@ pub mod text;
 
 use faultline_analysis::checks::checker::CheckResults;
 use faultline_analysis::impact::TransactionCounts;
+use faultline_report::plan::Plan;
+use faultline_report::rerun::allowance;
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Metrics;
+use faultline_report::result::gates::Gates;
 use faultline_report::result::guest_metrics::{Field, GuestMetrics};
 use faultline_report::result::scorecard::Scorecard;
-use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::Unit;
-use faultline_scenario::schedule::Schedule;
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
 use serde::Serialize;
@@ -144,15 +145,16 @@ impl Numbers {
 
     /// Runs the scenario as [`Numbers::of`] does, and also returns its status and causes.
     pub fn with_metrics(scenario: &Scenario, seed: u64) -> (Self, Metrics) {
-        let (numbers, card) = measure(scenario, seed);
+        let (numbers, card) = measure(scenario, seed, &Gates::default());
         (numbers, card.metrics)
     }
 }
 
-/// Like [`Numbers::with_metrics`], with all metrics of the run.
-pub fn measure(scenario: &Scenario, seed: u64) -> (Numbers, Scorecard) {
-    let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
-    let (finished, result) = RunResult::of_run(run);
+/// Like [`Numbers::with_metrics`], with all metrics of the run under the gates.
+pub fn measure(scenario: &Scenario, seed: u64, gates: &Gates) -> (Numbers, Scorecard) {
+    let plan = Plan::new(scenario.clone(), seed.into());
+    let (mut finished, mut result) = RunResult::of_run(plan.begin().beyond_violations());
+    allowance::enforce(&plan, &mut finished, &mut result, gates);
     let metrics = result.scorecard();
     let value = |metric: Metric| match metrics.has_cluster() || GENERAL.contains(&metric.id) {
         true => (metric.value)(&result, &finished.judgement),

@@ -188,7 +188,7 @@ impl Comparison {
                 "name": variant.name,
                 "runs": tally.runs(),
                 "status": tally.status(),
-                "statuses": {"pass": count(Status::Pass), "degraded": count(Status::Degraded), "fail": count(Status::Fail)},
+                "statuses": {"pass": count(Status::Pass), "degraded": count(Status::Degraded), "cannot_judge": count(Status::CannotJudge), "fail": count(Status::Fail)},
                 "causes": causes.collect::<Vec<_>>(),
                 "worst_seed": tally.worst().map(|(seed, _)| seed),
                 "worst": tally.worst().map(|(_, run)| run.json()),

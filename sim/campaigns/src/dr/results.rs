@@ -7,13 +7,33 @@ use faultline_audit_core::dr::disaster::{Disaster, Operator};
 use faultline_audit_core::dr::figures::Figures;
 use faultline_audit_core::dr::measure;
 use faultline_audit_core::dr::strategy::Strategy;
+use faultline_report::result::Kind;
+use faultline_report::result::gates::Gates;
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::DecisiveFindings;
 
 /// Results of one strategy in one disaster, by seed.
 pub struct Cell {
     pub(super) strategy: Strategy,
     pub(super) disaster: Disaster,
     pub(super) metrics: Vec<(u64, Figures)>,
+}
+
+impl Cell {
+    /// Returns the findings that fail each run under the gates.
+    pub fn failures(&self, gates: &Gates) -> impl Iterator<Item = DecisiveFindings> {
+        self.metrics.iter().map(|(_, figures)| {
+            let fails = |id| match Kind::named(id) {
+                Kind::LostRecords if gates.limits.max_lost.is_some() => Some(figures.lost) > gates.limits.max_lost,
+                _ if gates.accepted.has(id) => false,
+                Kind::LostRecords => figures.lost > 0,
+                Kind::SkippedRecords => figures.skipped > 0,
+                Kind::NotRecovered => figures.rto.is_none(),
+                _ => false,
+            };
+            DecisiveFindings::of(fails)
+        })
+    }
 }
 
 /// All combinations to run. Each numbered task takes one strategy through every disaster with one seed.

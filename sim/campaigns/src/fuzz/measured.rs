@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::impact::{Recorder, describe_faults};
+use faultline_analysis::impact::{Recorder, describe_faults, stop_diagnosing};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Tee;
 use faultline_record::record::Checkpoint;
@@ -21,24 +21,23 @@ use serde::Serialize;
 
 use super::case::Runner;
 
-/// Adds [`Metrics`] to the results of another runner if `enabled` is true. Measuring takes time, so a search that looks
-/// only for violations can turn it off.
+/// Adds [`Metrics`] to the results of another runner.
 #[derive(Clone, Copy, Debug)]
 pub struct Measured<R> {
     /// The runner.
     pub inner: R,
-    /// Whether to measure.
-    pub enabled: bool,
+    /// Whether the metrics include causes. Following each stalled request is a third of a run's cost.
+    pub diagnoses: bool,
 }
 
 impl<R: Runner> Runner for Measured<R> {
     /// The inner runner's warmed-up configuration, with a recorder that has observed the warm-up.
-    type World = (R::World, Option<Recorder>);
+    type World = (R::World, Recorder);
 
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World {
-        let mut recorder = self.enabled.then(|| Recorder::new(scenario));
+        let mut recorder = new_recorder(scenario, self.diagnoses);
         let warmed_up = self.inner.start_up(scenario, seed, &mut |seen: &Observed| {
-            recorder.iter_mut().for_each(|recorder| recorder.observe(seen));
+            recorder.observe(seen);
             watcher.observe(seen);
         });
         (warmed_up, recorder)
@@ -72,21 +71,31 @@ impl<R: Runner> Runner for Measured<R> {
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> (Finished, Option<Scorecard>) {
-        let Some(recorder) = recorder.clone() else {
-            return (self.inner.run(warmed_up, case, watcher, on_checkpoint), None);
-        };
-        let mut resumed = Resumed { recorder, scenario: &case.scenario, is_first: true };
+        let diagnoses = self.diagnoses;
+        let mut resumed = Resumed { recorder: recorder.clone(), scenario: &case.scenario, diagnoses, is_first: true };
         let finished = self.inner.run(warmed_up, case, &mut Tee(&mut resumed, watcher), on_checkpoint);
         describe_faults(&mut resumed.recorder, &case.schedule);
-        let metrics = RunResult::new(&case.scenario, &finished, resumed.recorder).scorecard();
-        (finished, Some(metrics))
+        let mut card = RunResult::new(&case.scenario, &finished, resumed.recorder).scorecard();
+        if !diagnoses {
+            card.metrics.causes.clear();
+        }
+        (finished, Some(card))
     }
+}
+
+fn new_recorder(scenario: &Scenario, diagnoses: bool) -> Recorder {
+    let mut recorder = Recorder::new(scenario);
+    if !diagnoses {
+        stop_diagnosing(&mut recorder);
+    }
+    recorder
 }
 
 /// A recorder that has observed the warm-up.
 struct Resumed<'a> {
     recorder: Recorder,
     scenario: &'a Scenario,
+    diagnoses: bool,
     is_first: bool,
 }
 
@@ -94,13 +103,13 @@ impl Observer for Resumed<'_> {
     fn observe(&mut self, seen: &Observed) {
         // If the warm-up failed, the case runs again from the start, so the recorder must start afresh too.
         if std::mem::take(&mut self.is_first) && seen.at < Instant::ZERO + self.scenario.phases.warm_up {
-            self.recorder = Recorder::new(self.scenario);
+            self.recorder = new_recorder(self.scenario, self.diagnoses);
         }
         self.recorder.observe(seen);
     }
 
     fn inspector(&mut self) -> Option<&mut dyn Inspector> {
-        Some(&mut self.recorder)
+        if self.diagnoses { Some(&mut self.recorder) } else { None }
     }
 }
 

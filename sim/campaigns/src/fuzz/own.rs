@@ -8,7 +8,6 @@ use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_record::record::Record;
 use faultline_report::result::RunResult;
-use faultline_report::result::answer::Metrics;
 use faultline_report::result::gates::Gates;
 use faultline_run::guard::guard;
 use faultline_run::run::Finished;
@@ -73,11 +72,6 @@ impl Options {
     /// Returns the options of a campaign, which `Spec::swarm` validates.
     pub fn of(spec: &super::spec::Spec) -> Self {
         Self::read(&spec.scenario).unwrap_or_default()
-    }
-
-    /// Adds the gate that a fault budget implies: the cluster is meant to survive every schedule.
-    pub const fn add_gates(self, gates: Gates) -> Gates {
-        Gates { fail_on_no_recovery: gates.fail_on_no_recovery || self.fault_budget.is_some(), ..gates }
     }
 
     /// Writes a campaign's scenario with these options.
@@ -155,7 +149,7 @@ pub struct Cases<'a> {
     options: Options,
     configuration: Arc<Scenario>,
     /// The warm-up from which incidents run, once a case has needed it.
-    warmed_up: Option<(StartedUp, Option<Recorder>)>,
+    warmed_up: Option<(StartedUp, Recorder)>,
 }
 
 impl<'a> Cases<'a> {
@@ -178,13 +172,12 @@ impl<'a> Cases<'a> {
     }
 
     /// Runs and measures the [case](Self::case) of a seed. The run itself times the incidents, so that none is simulated
-    /// twice. Unless `diagnoses`, only a case that fails or does lasting harm gets causes, from a second run.
+    /// twice. Unless `diagnoses`, only a case that fails gets causes, from a second run.
     /// Returns `None` if the warm-up fails.
     pub(super) fn run_measured(&mut self, seed: u64, gates: &Gates, diagnoses: bool) -> Option<Ran> {
         let configuration = self.configuration.clone();
         let mut incidents = self.incidents(&configuration, seed);
-        let (StartedUp(Some((warmed_up, checkpoints))), Some(recorder)) = self.warm_up(incidents.case.seeds.start_up)
-        else {
+        let (StartedUp(Some((warmed_up, checkpoints))), recorder) = self.warm_up(incidents.case.seeds.start_up) else {
             return None;
         };
         let (mut checkpoints, mut recorder) = (checkpoints.clone(), recorder.clone());
@@ -202,17 +195,16 @@ impl<'a> Cases<'a> {
         });
         let (mut result, record) = case::score(seed, &incidents.case, finished, checkpoints, Some(gates));
         if !diagnoses {
-            let is_harmless = |run: &Metrics| run.lost_records == 0 && run.skipped_records == 0 && run.recovered;
             match result.metrics.as_deref_mut() {
-                Some(metrics) if record.is_none() && is_harmless(metrics) => metrics.causes.clear(),
+                Some(metrics) if record.is_none() => metrics.causes.clear(),
                 _ => return self.run_measured(seed, gates, true),
             }
         }
         Some((result, record))
     }
 
-    fn warm_up(&mut self, seed: u64) -> &(StartedUp, Option<Recorder>) {
-        let runner = Measured { inner: Forks, enabled: true };
+    fn warm_up(&mut self, seed: u64) -> &(StartedUp, Recorder) {
+        let runner = Measured { inner: Forks, diagnoses: true };
         self.warmed_up.get_or_insert_with(|| runner.start_up(&self.configuration, seed, &mut |_: &Observed| {}))
     }
 

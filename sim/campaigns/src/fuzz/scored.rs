@@ -51,6 +51,10 @@ impl ScoredCase {
     fn apply(&mut self, gates: &Gates) {
         let missed = self.metrics.as_ref().and_then(|metrics| gates.first_failure(metrics, &self.more));
         self.result.fail_gate(missed);
+        let is_gate_or_none = self.failure.as_ref().is_none_or(|failure| failure.law == FAIL_ON_DEGRADED);
+        if let Some(metrics) = self.result.metrics.as_deref_mut().filter(|_| is_gate_or_none) {
+            metrics.status = gates.status(metrics, &self.more);
+        }
         let outdated = self.triage.take_if(|triage| triage.gates != gates.flags());
         if let (Some(failure), Some(_)) = (&mut self.result.failure, outdated.and_then(|triage| triage.unmasked)) {
             // The file has the other failure.

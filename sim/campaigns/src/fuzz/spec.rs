@@ -1,5 +1,7 @@
 //! The specification of a campaign.
 
+use faultline_report::result::decisive;
+use faultline_report::result::gates::Gates;
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::impact::FigureBound;
 use faultline_scenario::swarm::{Configuration, Profile, Swarm, profile_word};
@@ -50,6 +52,18 @@ impl Spec {
             }
             profile => profile.word(),
         }
+    }
+
+    /// Returns whether the campaign tests only Kafka's guarantees. Its settings are generated or its faults have no budget,
+    /// so no cluster could be expected to keep every record.
+    pub fn tests_guarantees(&self) -> bool {
+        self.configuration != Configuration::AsWritten && Options::of(self).fault_budget.is_none()
+    }
+
+    /// Returns the gates under which the cases run, given those of the command.
+    pub fn gates(&self, given: Gates) -> Gates {
+        // The invariants fail a case for any such harm that Kafka rules out.
+        if self.tests_guarantees() { given.accepting(decisive::harms()) } else { given }
     }
 
     /// Returns the generator of the campaign's cases.

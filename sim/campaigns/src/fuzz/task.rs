@@ -23,8 +23,8 @@ pub struct InvalidTask(pub String);
 pub struct Task {
     /// The whole campaign.
     pub spec: Spec,
-    /// Whether to measure the impact on clients.
-    pub measured: bool,
+    /// Whether the metrics of each case include causes.
+    pub diagnoses: bool,
     /// The gates under which failed seeds are triaged.
     #[serde(default)]
     pub gates: Gates,
@@ -48,13 +48,13 @@ impl Task {
         on_progress: &mut dyn FnMut(ScoredEvent) -> Result<(), E>,
     ) -> Result<(), E> {
         let spec = self.shard(shard);
-        let enabled = self.measured;
+        let diagnoses = self.diagnoses;
         let swarm = spec.swarm().map_err(InvalidTask)?;
         if spec.configuration == Configuration::AsWritten {
-            let runner = Gated { inner: Measured { inner: SweepRunner::default(), enabled }, gates: self.gates };
+            let runner = Gated { inner: Measured { inner: SweepRunner::default(), diagnoses }, gates: self.gates };
             campaign::run_scored(&spec, &swarm, &runner, jobs, skip, stop, on_progress)
         } else {
-            let runner = Gated { inner: Measured { inner: Forks, enabled }, gates: self.gates };
+            let runner = Gated { inner: Measured { inner: Forks, diagnoses }, gates: self.gates };
             campaign::run_scored(&spec, &swarm, &runner, jobs, skip, stop, on_progress)
         }
     }

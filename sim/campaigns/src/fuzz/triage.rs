@@ -86,7 +86,7 @@ impl Triage {
         let Some(Allowance::Refused { hidden: Some(hidden), .. }) = &self.known_bugs else { return None };
         let scenario = Arc::new(allowance::without_allowed_bugs(&masked.scenario, gates));
         let case = Case { scenario, seeds: masked.seeds, schedule: masked.schedule.clone() };
-        let runner = Gated { inner: Measured { inner: Forks, enabled: true }, gates: *gates };
+        let runner = Gated { inner: Measured { inner: Forks, diagnoses: true }, gates: *gates };
         let warmed_up = runner.start_up(&case.scenario, case.seeds.start_up, &mut |_: &Observed| {});
         let (mut result, record) = run_scored(&runner, &warmed_up, case.seeds.faults, &case, &mut |_: &Observed| {});
         result.enforce(gates);
@@ -105,7 +105,7 @@ impl Triage {
 /// Makes a campaign record and triage the cases of another runner that fail under `gates`.
 #[derive(Clone, Copy, Debug)]
 pub struct Gated<R> {
-    /// The runner. It must measure the impact if a gate is set.
+    /// The runner. It must measure the impact.
     pub inner: R,
     /// The gates.
     pub gates: Gates,

@@ -10,9 +10,11 @@ use faultline_analysis::timeline::{about, grouped, many};
 use faultline_engine::kernel::waits::{Inspecting, Tee};
 use faultline_invariants::{Invariant, Outcome};
 use faultline_report::plan::Plan;
-use faultline_report::rerun::bugs;
+use faultline_report::rerun::{allowance, bugs};
+use faultline_report::result::Kind;
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
+use faultline_report::result::gates::Gates;
 use faultline_report::result::scorecard::Scorecard;
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
@@ -84,8 +86,13 @@ pub struct Ended {
 }
 
 impl Ended {
+    /// Returns the figures of the run, with its status.
+    pub fn scorecard(&self) -> &Scorecard {
+        &self.metrics
+    }
+
     /// Runs the scenario to its end, continuing after violations.
-    pub fn of(scenario: &Arc<Scenario>, seed: u64) -> Self {
+    pub fn of(scenario: &Arc<Scenario>, seed: u64, gates: &Gates) -> Self {
         let schedule = Schedule::draw(scenario, seed);
         let run = Run::new(scenario.clone(), seed, &schedule).beyond_violations();
         let start = run.start();
@@ -93,12 +100,14 @@ impl Ended {
         let mut recorder = Recorder::new(scenario);
         describe_faults(&mut recorder, &schedule);
         let mut observe = |seen: &Observed| shown.observe(seen, start);
-        let finished =
+        let mut finished =
             run.finish(&mut Tee(&mut Inspecting(&mut recorder), &mut observe), &mut |_| ControlFlow::Continue(()));
 
         let mut result = RunResult::new(scenario, &finished, recorder);
-        if result.status() == Status::Fail {
-            bugs::attribute(&Plan::new(scenario.clone(), seed.into()), &finished, &mut result);
+        let plan = Plan::new(scenario.clone(), seed.into());
+        allowance::enforce(&plan, &mut finished, &mut result, gates);
+        if result.findings()[0].kind == Kind::Invariant && result.status() == Status::Fail {
+            bugs::attribute(&plan, &finished, &mut result);
         }
 
         let results = &finished.judgement;

@@ -15,11 +15,14 @@ use faultline_types::time::Span;
 use crate::campaign::Work;
 use crate::options::changes::seeds;
 use crate::options::cluster::ClusterArgs;
+use crate::options::gate;
 use crate::options::invocation::Invocation;
+use crate::output::tally::Tally;
 use crate::{Exit, Failure, output};
 
 /// Arguments of `sim dr`.
 #[derive(Debug, Args)]
+#[command(args = gate::of_tables())]
 pub struct DrArgs {
     /// Built-in scenario or scenario file, run with every strategy that its topology supports.
     /// Default: one built-in scenario for each strategy.
@@ -113,7 +116,11 @@ pub(crate) fn dr(args: &DrArgs, invocation: &Invocation) -> Result<Exit, Failure
     }
     out.flush()?;
     let page = output::page(args.page.as_deref(), || page::html(&cells, to - from));
-    Ok(interrupted.unwrap_or(Exit::Clean).with_output_errors(page.err()))
+    let mut tally = Tally::default();
+    for findings in cells.iter().flat_map(|cell| cell.failures(&invocation.gates)) {
+        tally.add_findings(findings);
+    }
+    Ok(interrupted.unwrap_or_else(|| tally.exit()).with_output_errors(page.err()))
 }
 
 /// The input of the runs.

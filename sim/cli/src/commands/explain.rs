@@ -135,8 +135,7 @@ pub(crate) fn explain(args: &ExplainArgs, invocation: &Invocation) -> Result<Exi
     if let Some(saved) = saved_log {
         write!(out, "{}", text::next_step(log.label(), &saved))?;
     }
-    let has_failed = explanation.violation().is_some() && !args.exit_zero;
-    Ok(interrupted.unwrap_or(if has_failed { Exit::Broken } else { Exit::Clean }))
+    Ok(interrupted.unwrap_or(if args.exit_zero { Exit::Clean } else { Exit::of(&explanation.result) }))
 }
 
 /// Repeats the run with each of its faults removed in turn. The result is `None` if there are too many faults, or after

@@ -61,7 +61,7 @@ pub(crate) fn merge(args: &MergeArgs, invocation: &Invocation) -> Result<Exit, F
     invocation.jars.start_stored(&spec, threads::threads(0))?;
     gate::check(gates, &base)?;
     let (repeat, limits) = command(&shards, out, *gates, invocation)?;
-    let limits = Options::of(&spec).add_gates(limits);
+    let limits = spec.gates(limits);
     if limits.is_any() {
         shards.iter().try_for_each(check_measured)?;
         shards.iter().try_for_each(|shard| check_metrics(shard, &limits))?;
@@ -97,14 +97,14 @@ fn common_inputs(shards: &Shards) -> Result<Option<Inputs>, Failure> {
 /// Runs the seeds again that fail under other gates than those of their shard, for their replay files and causes.
 fn triage(session: &mut Session, spec: &Spec, gates: Gates) -> Result<(), Failure> {
     let pending = session.results().values().filter(|result| !session.is_done(result.seed));
-    let measured = pending.clone().any(|result| result.metrics.is_some()) || gates.is_any();
+    let diagnoses = !spec.tests_guarantees() || gates.is_any();
     let fingerprints: BTreeMap<u64, u64> = pending.map(|result| (result.seed, result.fingerprint)).collect();
     let Some(last) = fingerprints.keys().next_back() else { return Ok(()) };
     if spec.build != faultline_report::build_identity() {
         session.print(format_args!("warning: known bugs are allowed in no failure that build {} stored", spec.build));
         return Ok(());
     }
-    let task = Task { spec: Spec { to: Some(last + 1), ..spec.clone() }, measured, gates, shards: 1 };
+    let task = Task { spec: Spec { to: Some(last + 1), ..spec.clone() }, diagnoses, gates, shards: 1 };
     let stop = threads::interruptible()?;
     task.run(1, threads::threads(0), &|seed| !fingerprints.contains_key(&seed), &stop, &mut |event| match event {
         ScoredEvent::Finished(result, _) if fingerprints[&result.seed] != result.fingerprint => {
@@ -115,11 +115,12 @@ fn triage(session: &mut Session, spec: &Spec, gates: Gates) -> Result<(), Failur
 }
 
 /// Returns the command that repeats a seed, and the gates to apply. The limits and the allowed bugs are each those
-/// `given`, or else those of the shards.
+/// `given`, or else those of the shards. The accepted findings add up.
 fn command(shards: &Shards, out: &Path, given: Gates, invocation: &Invocation) -> Result<(Repeat, Gates), Failure> {
     let overridden = |(mut repeat, stored): (Repeat, Gates)| {
-        let allowed_bugs = if given.allows_bugs() { given.allowed_bugs } else { stored.allowed_bugs };
-        let gates = Gates { allowed_bugs, ..if given.is_any() { given } else { stored } };
+        let Gates { allowed_bugs, unnamed_bugs, .. } = if given.allows_bugs() { given } else { stored };
+        let accepted = given.accepted | stored.accepted;
+        let gates = Gates { allowed_bugs, unnamed_bugs, accepted, ..if given.is_any() { given } else { stored } };
         if gates != stored {
             repeat.set_gates(if gates == given {
                 invocation.typed.options::<GateArgs>(&[])

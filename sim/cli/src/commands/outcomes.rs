@@ -10,6 +10,7 @@ use faultline_campaigns::outcomes::cell::{Cell, Ended};
 use faultline_campaigns::outcomes::table::{RepeatRun, Table, load};
 use faultline_campaigns::outcomes::{page, text};
 use faultline_report::result::answer;
+use faultline_report::result::gates::Gates;
 use faultline_scenario::Scenario;
 use faultline_scenario::nearest::{after_hint, hint};
 use faultline_scenario::schedule::FOREVER;
@@ -18,15 +19,19 @@ use faultline_scenario::wan_cut::{ARTICLE, Case};
 use faultline_types::time::Span;
 
 use crate::campaign::Work;
+use crate::options::changes::Changes;
 use crate::options::changes::seeds;
 use crate::options::cluster::ClusterArgs;
+use crate::options::gate;
 use crate::options::invocation::Invocation;
 use crate::options::{cut, repeat};
 use crate::output::advice;
+use crate::output::tally::Tally;
 use crate::{Exit, Failure, output};
 
 /// Arguments of `sim outcomes`.
 #[derive(Debug, Args)]
+#[command(args = gate::of_tables())]
 pub struct OutcomesArgs {
     /// A built-in scenario or a scenario file with two or more sites. Its cluster runs with a light load. Default: the
     /// London/Frankfurt cluster with Kafka 3.6.2 and ZooKeeper 3.8.2.
@@ -105,11 +110,17 @@ pub(crate) fn outcomes(args: &OutcomesArgs, invocation: &Invocation) -> Result<E
 
     let seeds = args.seeds.1 - args.seeds.0;
     let work = Work::new(((rows.len() * durations.len()) as u64).saturating_mul(seeds), args.jobs)?;
-    let cells = |scenarios: Vec<Scenario>| {
-        scenarios.into_iter().map(|one| cell(&work, one, args.seeds.0..args.seeds.1)).collect()
-    };
-    let rows = rows.into_iter().map(|(case, scenarios)| (case, cells(scenarios))).collect();
-    let exit = work.end().unwrap_or(Exit::Clean);
+    let mut tally = Tally::default();
+    let mut filled = Vec::new();
+    for (case, scenarios) in rows {
+        let mut cells = Vec::new();
+        for mut scenario in scenarios {
+            Changes::default().of_workload(invocation).apply(&mut scenario).map_err(Failure::Input)?;
+            cells.push(cell(&work, scenario, args.seeds.0..args.seeds.1, &invocation.gates, &mut tally));
+        }
+        filled.push((case, cells));
+    }
+    let interrupted = work.end();
 
     let subject = match &args.scenario {
         _ if args.cluster.has_files(invocation) => "your cluster".to_owned(),
@@ -117,9 +128,19 @@ pub(crate) fn outcomes(args: &OutcomesArgs, invocation: &Invocation) -> Result<E
         None => "the London/Frankfurt example cluster".to_owned(),
     };
     let not_simulated = answer::not_simulated(&base);
-    let table =
-        Table { subject, load, repeat: repeat_run(chosen.words), durations, seeds, rows, skipped, not_simulated };
+    let table = Table {
+        subject,
+        load,
+        repeat: repeat_run(chosen.words),
+        durations,
+        seeds,
+        rows: filled,
+        skipped,
+        not_simulated,
+    };
     text::write(&table, &mut out)?;
+    out.flush()?;
+    let exit = interrupted.unwrap_or_else(|| tally.exit());
     Ok(exit.with_output_errors(output::page(args.page.as_deref(), || page::html(&table)).err()))
 }
 
@@ -154,11 +175,12 @@ fn repeat_run(words: Vec<String>) -> RepeatRun {
 }
 
 /// Runs a scenario with each seed.
-fn cell(work: &Work, scenario: Scenario, seeds: Range<u64>) -> Cell {
+fn cell(work: &Work, scenario: Scenario, seeds: Range<u64>, gates: &Gates, tally: &mut Tally) -> Cell {
     let scenario = Arc::new(scenario);
     let mut cell = Cell::default();
-    let runs = work.map(seeds, |seed| Ended::of(&scenario, seed));
+    let runs = work.map(seeds, |seed| Ended::of(&scenario, seed, gates));
     for (seed, ended) in runs {
+        tally.add(ended.scorecard(), gates);
         cell.add(seed, ended);
     }
     cell

@@ -126,11 +126,11 @@ pub(crate) fn write(
     };
     comparison.iter().try_for_each(|comparison| write!(out, "{}", comparison.text()))?;
     let mut printed = Ok(());
-    let mut is_rejected = false;
+    let mut exit = Exit::Clean;
     let mut other_seeds = None;
     let mut page = html::with_reruns(collector, &finished, |result, timeline| {
         result.enforce(&gates);
-        is_rejected = (gates.is_any() || invocation.max_outage_outside.is_some()) && gates.rejects(result.status());
+        exit = Exit::of(result);
         printed =
             writeln!(out, "{}", Summary::new(&plan, &finished, timeline).headline(result)).and_then(|()| out.flush());
         if args.kind == Kind::Page {
@@ -140,7 +140,7 @@ pub(crate) fn write(
         }
     });
     printed?;
-    page.clean &= !is_rejected;
+    page.clean = exit == Exit::Clean;
     page.commands = commands(&source, plan.seeds);
     if let (Some(text), Some(header)) = (other_seeds.and_then(|others| others.text()), &mut page.header) {
         writeln!(out, "{text}")?;
@@ -162,7 +162,7 @@ pub(crate) fn write(
     faultline_record::file::write_whole(&path, text.as_bytes())
         .map_err(|error| Failure::Input(format!("the report was not saved: {error}")))?;
     writeln!(out, "Wrote {}", path.display())?;
-    Ok(if page.clean || args.exit_zero { Exit::Clean } else { Exit::Broken })
+    Ok(if args.exit_zero { Exit::Clean } else { exit })
 }
 
 /// Puts any difference from the recording first in the page's header.

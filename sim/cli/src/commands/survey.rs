@@ -114,8 +114,8 @@ pub(crate) fn survey(args: &SurveyArgs, invocation: &Invocation) -> Result<Exit,
 
     let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
-    let surveyor = Measured { inner: SweepRunner::new(args.queue), enabled: true };
-    let job = kubernetes::plan_job(&args.kubernetes, spec, &swarm.base, surveyor.enabled, gates, None)?;
+    let surveyor = Measured { inner: SweepRunner::new(args.queue), diagnoses: true };
+    let job = kubernetes::plan_job(&args.kubernetes, spec, &swarm.base, surveyor.diagnoses, gates, None)?;
     let surveyor = Gated { inner: surveyor, gates: *gates };
     if let Some(job) = &job
         && args.kubernetes.print_job

@@ -5,7 +5,9 @@ use std::path::Path;
 use faultline_record::file;
 use faultline_record::writer::ledger;
 use faultline_report::recording::ReplayFile;
+use faultline_report::result::gates::Gates;
 use faultline_report::text::command::{name, quoted};
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_types::time::Span;
 
 use crate::options::gate;
@@ -44,8 +46,10 @@ pub(crate) fn open(path: &Path) -> Result<ReplayFile, Failure> {
 
     let unknown_gate = |why| Failure::Input(format!("{typed}: {why}; replay it with {}", record.build));
     let gates = gate::missed(&record.outcome).map_err(unknown_gate)?;
-    let all_gates =
-        if context.gates.is_empty() { gates } else { gate::named(&context.gates.join(" ")).map_err(unknown_gate)? };
+    let all_gates = match &context.gates[..] {
+        [] => Gates { accepted: DecisiveFindings::NONE, ..gates },
+        flags => gate::of_flags(&flags.join(" ")).map_err(unknown_gate)?,
+    };
     Ok(ReplayFile { path: typed, record, origin: context.origin, gates, all_gates, keep_going: context.keep_going })
 }
 

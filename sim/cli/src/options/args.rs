@@ -40,8 +40,8 @@ use crate::commands::survey::SurveyArgs;
 /// Without a command, `sim --seed N` means `sim run stretch-cluster --seed N`, and takes the same options except those
 /// that import files. The same scenario and seed always give the same run.
 ///
-/// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or a replay that diverges
-/// from its recording, 130 interrupted, 143 terminated by SIGTERM.
+/// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 CANNOT JUDGE or bad input, 3 internal error or a replay
+/// that diverges from this build's recording, 130 interrupted, 143 terminated by SIGTERM.
 #[derive(Debug, Parser)]
 #[command(name = "sim", version = faultline_report::VERSION, args_conflicts_with_subcommands = true, max_term_width = 120)]
 pub struct Cli {
@@ -66,7 +66,7 @@ pub enum Command {
     ///
     /// With `-- COMMAND`, runs your application through those failures in real time, and kills, pauses and restarts it.
     ///
-    /// Exit status: 0 done, 1 invariant violated or application failed (or goal missed, with --check), 2 bad input.
+    /// Exit status: 0 GOAL MET or PASS, 1 GOAL MISSED or FAIL, 2 CANNOT JUDGE or bad input.
     Audit(AuditArgs),
     /// Run a scenario once: what happened, what it cost, and why.
     Run(RunArgs),
@@ -74,8 +74,8 @@ pub enum Command {
     ///
     /// Serves the cluster on local ports, and reports what each client lost.
     ///
-    /// Exit status: 0 PASS or DEGRADED, 1 FAIL, a missed CI gate or a failed command, 2 bad input, 3 internal error,
-    /// 130 or 143 if a signal interrupted the command.
+    /// Exit status: 0 PASS or DEGRADED, 1 FAIL, a missed CI gate or a failed command, 2 CANNOT JUDGE or bad input,
+    /// 3 internal error, 130 or 143 if a signal interrupted the command.
     Serve(ServeArgs),
     /// Repeat a recorded run, or inspect its state at any point in time.
     ///
@@ -83,8 +83,8 @@ pub enum Command {
     Replay(ReplayArgs),
     /// Write a run as an HTML file with topology, swimlanes and charts.
     ///
-    /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 bad input, 3 internal
-    /// error.
+    /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 CANNOT JUDGE or bad
+    /// input, 3 internal error.
     Report(ReportArgs),
     /// Explain why a run failed or was degraded.
     ///

@@ -3,11 +3,12 @@
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, ValueEnum, value_parser};
-use faultline_audit::policy::{Policy, Scope};
+use faultline_audit::policy::{self, Policy, Scope};
 use faultline_record::record::Outcome;
 use faultline_report::result::gates::{Gates, is_gate};
 use faultline_report::result::limits::Limits;
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_scenario::expect::impact::FigureBound;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::kafka::config::Acks;
@@ -27,7 +28,7 @@ pub struct GateArgs {
     /// partition. It also limits the outage of every operation that guests measure.
     #[arg(long, value_name = "SPAN", value_parser = span)]
     pub max_outage: Option<Span>,
-    /// Maximum number of acknowledged records that may be lost.
+    /// Maximum number of acknowledged records that may be lost. Without it, any loss fails.
     #[arg(long, value_name = "N")]
     pub max_lost: Option<u64>,
     /// Minimum share of records that must be acknowledged within 1 s, such as `99%` or `99.95%`. With guests: the share
@@ -95,9 +96,6 @@ pub(crate) fn of_audit() -> Vec<Arg> {
 /// Returns the gates that the released [`GateArgs`] has no fields for.
 fn newer_gates() -> [Arg; 7] {
     let option = |name: &'static str| Arg::new(name).long(name);
-    let ids = |name, parse: fn(&str) -> Result<String, String>| {
-        option(name).value_name("ID").value_parser(parse).value_delimiter(',').action(ArgAction::Append)
-    };
     [
         option(MAX_OUTAGE_OUTSIDE).value_name("SPAN").value_parser(span).help(
             "Maximum write outage outside the failed site, such as `60s`: like --max-outage, without the time in which \
@@ -120,15 +118,30 @@ fn newer_gates() -> [Arg; 7] {
             .value_delimiter(',')
             .action(ArgAction::Append)
             .hide(true),
-        ids(ALLOW, Policy::allowable).help(
-            "Do not fail for these findings: known bugs, `known-bugs` for all, invariants, those of an audit, or in a \
-             campaign `stranded-leader`. Reruns must prove that a failure comes from the bugs. `sim findings` lists the ids",
-        ),
+        allow(),
         ids(DENY, Policy::deniable).help(
             "Fail for these findings, such as `split-brain`, `failed-sends` or `min-isr-1`. `degraded` stands for every \
              warning of a run",
         ),
     ]
+}
+
+fn ids(name: &'static str, parse: fn(&str) -> Result<String, String>) -> Arg {
+    Arg::new(name).long(name).value_name("ID").value_parser(parse).value_delimiter(',').action(ArgAction::Append)
+}
+
+fn allow() -> Arg {
+    ids(ALLOW, Policy::allowable).help(
+        "Do not fail for these findings, such as `lost-records`, `not-recovered`, an invariant or a known bug. \
+         `known-bugs` stands for any bug that loses nothing and misses no limit. `sim findings` lists the ids",
+    )
+}
+
+/// Returns the gates of the commands that tabulate runs.
+pub(crate) fn of_tables() -> Vec<Arg> {
+    let command = GateArgs::augment_args(Command::new(""));
+    let gates = command.get_arguments().filter(|gate| ["max_lost", ALLOW].contains(&gate.get_id().as_str()));
+    gates.map(|gate| gate.clone().help_heading(HEADING)).collect()
 }
 
 /// Returns the flag for the limit of M-LAG-BOUNDED. It becomes part of the scenario, and so of a replay file.
@@ -202,10 +215,10 @@ pub(crate) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         return read(command, matches);
     }
     let takes = |id: &str| command.get_arguments().any(|option| option.get_id() == id);
-    if !takes(FAIL_ON) {
+    if !takes(ALLOW) {
         return Ok(Gates::default());
     }
-    let ids = |id| matches.get_many::<String>(id).into_iter().flatten().cloned().collect();
+    let ids = |id| takes(id).then(|| matches.get_many::<String>(id)).flatten().into_iter().flatten().cloned().collect();
     let policy = Policy::new(ids(ALLOW), ids(DENY));
     let scope = match command.get_name() {
         "audit" if matches.contains_id("command") => Scope::Application,
@@ -217,6 +230,11 @@ pub(crate) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         _ => Scope::Run,
     };
     policy.check(scope).map_err(|why| clap::Error::raw(ErrorKind::InvalidValue, why))?;
+    if !takes(FAIL_ON) {
+        let limits = Limits { max_lost: matches.get_one("max_lost").copied(), ..Limits::default() };
+        return Ok(policy.add_to(limits.into()));
+    }
+
     let has_new_runs = !matches!(scope, Scope::Application | Scope::Session | Scope::Stored);
     for (gate, applies) in
         [(MAX_MIRROR_LAG, has_new_runs && scope != Scope::Migration), (MAX_OUTAGE_OUTSIDE, has_new_runs)]
@@ -235,12 +253,11 @@ pub(crate) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
     let fails_on = |word: &str| matches.get_raw(FAIL_ON).into_iter().flatten().any(|typed| typed == word);
     let fail_on_degraded = fails_on(DEGRADED);
     let named = takes(ALLOW_KNOWN_BUGS).then(|| matches.get_many::<Defect>(ALLOW_KNOWN_BUGS)).flatten();
-    let allowed_bugs = named.map_or(Defects::NONE, |named| {
-        // Collecting the named bugs into a set would add those that they imply.
-        let named: Vec<Defect> = named.copied().collect();
-        let all: Defects = Defect::ALL.iter().copied().collect();
-        all.iter().filter(|bug| !named.is_empty() && !named.contains(bug)).fold(all, Defects::without)
-    });
+    let (allowed_bugs, unnamed_bugs) = match named.map(Vec::from_iter) {
+        None => (Defects::NONE, Defects::NONE),
+        Some(named) if named.is_empty() => (policy::exactly(|_| true), policy::exactly(|_| true)),
+        Some(named) => (policy::exactly(|bug| named.contains(&&bug)), Defects::NONE),
+    };
     Ok(policy.add_to(Gates {
         limits: Limits { fail_on_degraded, max_outage, max_lost, min_availability_ppm: min_availability },
         max_read_outage: matches.get_one(MAX_READ_OUTAGE).copied(),
@@ -249,6 +266,8 @@ pub(crate) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         fail_on_split_brain: fails_on(SPLIT_BRAIN),
         fail_on_no_recovery: fails_on(NO_RECOVERY),
         allowed_bugs,
+        unnamed_bugs,
+        accepted: DecisiveFindings::NONE,
     }))
 }
 
@@ -269,13 +288,19 @@ pub(crate) fn missed(outcome: &Outcome) -> Result<Gates, String> {
     outcome.violation.as_ref().map_or(Ok(Gates::default()), |violation| named(&violation.law))
 }
 
-/// Returns the gate in the id of a failure; none if it is no gate.
-pub(crate) fn named(gate: &str) -> Result<Gates, String> {
-    if !is_gate(gate) {
+/// Returns the gates under which a run can have only the failure with this id; the default ones if it is no gate.
+pub(crate) fn named(id: &str) -> Result<Gates, String> {
+    if !is_gate(id) {
         return Ok(Gates::default());
     }
-    let words: Vec<String> = gate.split(' ').map(str::to_owned).collect();
-    parse(&words).map_err(|error| format!("this build has no gate `{gate}` ({})", error.kind()))
+    let gates = if DecisiveFindings::ALL.has(id) { Gates::default() } else { of_flags(id)? };
+    Ok(gates.accepting(DecisiveFindings::ALL - DecisiveFindings::only(id)))
+}
+
+/// Parses the [flags](Gates::flags) that a file has stored, joined with spaces.
+pub(crate) fn of_flags(flags: &str) -> Result<Gates, String> {
+    let words: Vec<String> = flags.split(' ').map(str::to_owned).collect();
+    parse(&words).map_err(|error| format!("this build has no gate `{flags}` ({})", error.kind()))
 }
 
 /// Rejects a gate that no run of the scenario could meet.
@@ -329,8 +354,10 @@ fn gates_survive_being_stored_as_words() {
     );
     assert_eq!(all.flags().len(), 9);
     let named = read("--allow-known-bugs=cached-zk-version,R01");
-    assert_eq!(named.flags(), ["--allow-known-bugs=hw-truncation,cached-zk-version"]);
-    for gates in [all, named] {
+    assert_eq!(named.flags(), ["--allow hw-truncation,cached-zk-version"]);
+    let mixed = read("--allow known-bugs,cached-zk-version,not-recovered --deny hw-truncation");
+    assert_eq!(mixed.flags(), ["--allow not-recovered,cached-zk-version,known-bugs", "--deny hw-truncation"]);
+    for gates in [all, named, mixed] {
         assert_eq!(parse(&words(&gates)).unwrap(), gates);
     }
 }

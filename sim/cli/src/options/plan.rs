@@ -11,7 +11,6 @@ use faultline_scenario::census::Census;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::units::{expected_span, show_span};
 use faultline_scenario::{Scenario, Seeds};
-use faultline_types::defect::Defects;
 use faultline_types::time::Span;
 
 use super::changes::{Changes, length};
@@ -65,9 +64,10 @@ impl Source {
     pub(crate) fn gates(&self, given: &Gates, invocation: &Invocation) -> Gates {
         match self {
             Self::Recording(file) if !given.is_any() && invocation.max_outage_outside.is_none() => {
-                Gates { allowed_bugs: Defects::NONE, ..file.all_gates }
+                file.all_gates.without_bugs().accepting(given.accepted)
             }
-            _ => *given,
+            Self::Recording(file) => given.accepting(file.all_gates.accepted),
+            Self::Scenario(..) => *given,
         }
     }
 }

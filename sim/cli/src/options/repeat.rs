@@ -69,6 +69,13 @@ impl RepeatCommand {
         self
     }
 
+    /// Removes an option that has this value.
+    pub(crate) fn remove(&mut self, option: &[&str; 2]) {
+        if let Some(start) = self.0.windows(2).position(|words| words == option) {
+            self.0.drain(start..start + 2);
+        }
+    }
+
     /// Returns each option with its values, in an order that does not depend on the build. The repetitions of an option
     /// keep their order, since the last may win.
     pub(crate) fn sorted_options(&self) -> Vec<Vec<String>> {

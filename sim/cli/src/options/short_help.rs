@@ -35,7 +35,7 @@ const ALL: &[Short] = &[
         path: "fuzz",
         options: "cluster kafka-version set fault-budget seeds for profile max-lost max-outage allow deny out junit shard",
         examples: [
-            ("Search my cluster for lost records", "--cluster conf --fault-budget one-site --max-lost 0"),
+            ("Search my cluster for lost records", "--cluster conf"),
             ("Search generated clusters for ten minutes", "--for 10m --out campaign"),
         ],
     },

@@ -12,6 +12,7 @@ pub(crate) mod progress_line;
 pub(crate) mod recording;
 pub(crate) mod reruns;
 pub(crate) mod table;
+pub(crate) mod tally;
 pub(crate) mod wrap;
 
 use std::borrow::Cow;

@@ -77,7 +77,7 @@ impl Diagnosis<'_> {
     }
 
     pub(super) fn violations(&mut self) {
-        if let Some(result) = self.cluster.result.filter(|result| result.status() == Status::Fail) {
+        if let Some(result) = self.cluster.result.filter(|result| result.has_failed_check()) {
             let unknown = || Explanation::new("violation", "The replay file has the state of the cluster.");
             let why = self.cause_of(&[Symptom::Violation], Span::ZERO).unwrap_or_else(unknown);
             self.add(Status::Fail, result.headline(), why);

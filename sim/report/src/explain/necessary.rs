@@ -65,12 +65,10 @@ fn persists(
         return violates(&plan.scenario, plan.seeds, schedule, &violation.law);
     }
     let (_, mut other) = RunResult::of_run(Run::new(plan.scenario.clone(), plan.seeds, schedule));
-    if missed.is_any() {
-        other.enforce(missed);
-    }
+    other.enforce(if violation.is_some() { missed } else { result.gates() });
     // A far shorter outage may have the same verdict, but is not the one that the cause describes.
     let is_alike = |outage: fn(&Impact) -> Span| outage(&other.impact) * 2 >= outage(&result.impact);
-    if missed.is_any() {
+    if violation.is_some() {
         return !other.missed_gates().is_empty()
             && (missed.limits.max_outage.is_none() || is_alike(Impact::write_outage))
             && (missed.max_read_outage.is_none() || is_alike(Impact::read_outage));

@@ -103,7 +103,7 @@ impl From<Status> for Tone {
     fn from(status: Status) -> Self {
         match status {
             Status::Pass => Self::Good,
-            Status::Degraded => Self::Slight,
+            Status::Degraded | Status::CannotJudge => Self::Slight,
             Status::Fail => Self::Bad,
         }
     }

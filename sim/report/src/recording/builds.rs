@@ -32,6 +32,11 @@ pub fn has_only_first_gates(build: &str) -> bool {
     commit(build).is_some_and(|commit| commit.starts_with(THIRD_RELEASE))
 }
 
+/// Returns whether a build gives a campaign no fault budget by default, and so lacks `--fault-budget none`.
+pub fn lacks_default_budget(build: &str) -> bool {
+    build.starts_with("faultline 0.1.")
+}
+
 /// Returns whether this is one of the first two releases. They have no `--set` for scenarios, no `--steady` and no CI
 /// gates, and their campaigns do not store their command.
 pub fn is_early_release(build: &str) -> bool {

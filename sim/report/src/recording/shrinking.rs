@@ -17,6 +17,8 @@ use serde_json::json;
 
 use super::divergence::Comparison;
 use crate::hosted::is_hosted;
+use faultline_scenario::expect::DecisiveFindings;
+
 use crate::result::effects::violations::violated;
 use crate::result::gates::{as_typed, is_gate};
 use crate::text::command::command;
@@ -33,7 +35,8 @@ pub fn when(violation: &RecordedViolation, scenario: &Scenario) -> String {
 /// Returns the flags with which `sim run` repeats the failure of the smallest scenario.
 pub fn flags(shrunk: &Shrunk) -> String {
     let seeds = shrunk.case.seeds.flags();
-    if is_gate(&shrunk.broken.law) { format!("{seeds} {}", as_typed(&shrunk.broken.law)) } else { seeds }
+    let is_flag = is_gate(&shrunk.broken.law) && !DecisiveFindings::ALL.has(&shrunk.broken.law);
+    if is_flag { format!("{seeds} {}", as_typed(&shrunk.broken.law)) } else { seeds }
 }
 
 /// Returns the reason why real hosts cannot reproduce a failure, given the word of its [`CauseId`].

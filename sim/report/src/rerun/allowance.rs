@@ -1,17 +1,22 @@
-//! Decides whether `--allow-known-bugs` covers a failed run.
+//! Decides whether the allowed bugs cover a failed run.
 //!
 //! The run must pass with all allowed bugs fixed. Then its failures are attributed one by one: the bugs behind the
-//! first are fixed, and the run is repeated until it passes.
+//! first are fixed, and the run is repeated until it passes. A bug that the user has not named excuses neither a loss nor a
+//! missed limit.
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::timeline::many;
+use faultline_invariants::Invariant;
 use faultline_record::record::RecordedViolation;
 use faultline_record::shrink::ddmin;
 use faultline_run::guard::guard;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::DecisiveFindings;
+use faultline_scenario::expect::impact::FigureBound;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
@@ -21,14 +26,27 @@ use super::budget::Untested;
 use super::bugs::{begin_without, present};
 use super::forks::{self, has_failure};
 use crate::plan::Plan;
+use crate::result::answer::Status;
 use crate::result::causes::as_advice;
 use crate::result::effects::violations::{self, suspects, violated};
 use crate::result::gates::{Gates, is_gate};
-use crate::result::{RunResult, failure};
+use crate::result::{Kind, RunResult, decisive, failure};
 
 /// The causes of a loss that the settings allow, with or without bugs.
 pub(crate) const LOSSES_BY_SETTINGS: [CauseId; 4] =
     [CauseId::AcksZero, CauseId::AcksOne, CauseId::UncleanElection, CauseId::ManualElection];
+
+/// The invariants whose violation means that a lost or skipped record was one that Kafka guarantees.
+const OF_DURABILITY: [Invariant; 8] = [
+    Invariant::AckStable,
+    Invariant::NoGlobalLoss,
+    Invariant::LostWrite,
+    Invariant::Unseen,
+    Invariant::MirrorNoLoss,
+    Invariant::TxnAtomicity,
+    Invariant::TxnOutcome,
+    Invariant::TxnExactlyOnce,
+];
 
 /// A known bug, as reports and stored results name it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -91,6 +109,15 @@ impl Allowance {
             Self::Refused { reason, .. } => Some(reason),
         }
     }
+}
+
+/// Applies the gates to a finished run of `plan`. If it fails and they allow bugs, returns the decision on those.
+pub fn enforce(plan: &Plan, finished: &mut Finished, result: &mut RunResult, gates: &Gates) -> Option<Allowance> {
+    result.apply(gates, finished);
+    let has_failed = finished.outcome.violation.is_some() || gates.rejects(result.status());
+    let allowance = (has_failed && gates.allows_bugs()).then(|| Allowance::of(plan, gates))?;
+    grant(allowance.bugs(), result);
+    Some(allowance)
 }
 
 /// Lowers the verdict of an allowed run to DEGRADED, and names the bugs in its headline and causes.
@@ -175,7 +202,53 @@ impl Proof<'_> {
         if fixed.is_empty() {
             return refused("The run passed when it was repeated.");
         }
+
+        let (unnamed, named): (Vec<Defect>, Vec<Defect>) =
+            fixed.iter().partition(|bug| self.gates.unnamed_bugs.has(**bug));
+        if !unnamed.is_empty()
+            && let Some(harm) = self.inexcusable(&named)
+        {
+            let names = Vec::from_iter(unnamed.iter().map(|bug| bug.word())).join(",");
+            return refused(format!(
+                "--allow known-bugs excuses neither a loss nor a missed limit, and the whole run has one: {harm}. To \
+                 accept that, name the bug with --allow {names}."
+            ));
+        }
         Allowance::Granted(fixed.into_iter().map(KnownBug::of).collect())
+    }
+
+    /// Describes a loss or a missed limit of the run without the bugs in `fixed`. A run stops at its first violation,
+    /// which often precedes the harm, so this one continues.
+    fn inexcusable(&self, fixed: &[Defect]) -> Option<String> {
+        let run = begin_without(self.plan, fixed).beyond_violations();
+        let (finished, result) = self.gates.finish(run, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
+        let counts = |id: &'static str| !DecisiveFindings::ALL.has(id) || decisive::is_loss(id);
+        if let Some((_, text)) = result.missed_gates().iter().find(|(id, _)| counts(id)) {
+            return Some(text.clone());
+        }
+
+        // Some flags are stored as expectations or as an invariant.
+        let bounds = FigureBound::all(&self.plan.scenario);
+        let is_typed = |name: &str| bounds.iter().any(|bound| bound.is_gate() && bound.id() == name);
+        if let Some(check) = finished.judgement.expectations.iter().find(|check| check.fails() && is_typed(&check.name))
+        {
+            return Some(check.what.clone());
+        }
+        let violation = |invariant: Invariant| finished.judgement.violations().find(|(id, ..)| *id == invariant.name());
+        if let Some((.., what)) = violation(Invariant::LagBounded) {
+            return Some(what.to_owned());
+        }
+        if self.gates.limits.fail_on_degraded
+            && let Some(warning) = result.findings().iter().find(|finding| finding.status == Status::Degraded)
+        {
+            return Some(format!("{} (limit: --deny degraded)", warning.text));
+        }
+
+        // A campaign on Kafka's guarantees accepts the losses that the settings permit, and no others.
+        let lost = if self.gates.limits.max_lost.is_some() { 0 } else { result.impact.lost_records() };
+        let missing = lost + result.impact.skipped_records();
+        let is_guaranteed = OF_DURABILITY.into_iter().any(|invariant| violation(invariant).is_some());
+        (missing > 0 && is_guaranteed).then(|| format!("{} lost or skipped", many(missing, "acknowledged record")))
     }
 
     fn run(&self, fixed: &[Defect]) -> (Finished, RunResult) {
@@ -186,7 +259,8 @@ impl Proof<'_> {
     /// failover would lose records too.
     fn loss_by_settings(&self, id: &str, result: &RunResult) -> Option<CauseId> {
         let is_limited = failure::symptom(id, &self.plan.scenario, result) == Some(Symptom::LostRecords)
-            || self.gates.limits.max_lost.is_some_and(|limit| result.impact.lost_records() > limit);
+            || self.gates.limits.max_lost.is_some_and(|limit| result.impact.lost_records() > limit)
+            || result.missed_gates().iter().any(|(id, _)| *id == Kind::LostRecords.id());
         if !is_limited {
             return None;
         }

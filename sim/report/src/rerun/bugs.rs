@@ -25,7 +25,6 @@ use super::{allowance, harms};
 use crate::hosted::{is_hosted, is_whole};
 use crate::plan::Plan;
 use crate::result::RunResult;
-use crate::result::answer::Status;
 use crate::result::causes::as_advice;
 use crate::result::class::{self, Class, Classification};
 use crate::result::effects::violations::{self, suspects, unknown_cause};
@@ -53,7 +52,7 @@ pub fn attribute(plan: &Plan, finished: &Finished, result: &mut RunResult) {
 /// which are tested first.
 pub fn attribute_violation(plan: &Plan, finished: &Finished, result: &mut RunResult, likely: &[Defect]) {
     // A violation that does not fail the run was allowed, and so has its bugs already.
-    if result.status() != Status::Fail {
+    if !result.has_failed_check() {
         return;
     }
     if is_hosted(&plan.scenario)

@@ -23,13 +23,15 @@ pub const MAX_PASSING_READ_OUTAGE: Span = Span::from_secs(55);
 
 /// The verdict, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "kebab-case")]
 pub enum Status {
     /// Nothing worse than an ordinary failover.
     Pass,
-    /// No guarantee was violated, but clients were affected.
+    /// Clients suffered, but nothing was lost and the cluster recovered, apart from what the user has accepted.
     Degraded,
-    /// An invariant, an expectation or a limit was violated.
+    /// Nothing failed, but the run did not test or observe what it was to.
+    CannotJudge,
+    /// Data was lost, the cluster did not recover, or an invariant, an expectation or a limit was violated.
     Fail,
 }
 
@@ -38,6 +40,7 @@ impl fmt::Display for Status {
         f.pad(match self {
             Self::Pass => "PASS",
             Self::Degraded => "DEGRADED",
+            Self::CannotJudge => "CANNOT JUDGE",
             Self::Fail => "FAIL",
         })
     }

@@ -14,7 +14,7 @@ use faultline_run::guard::{PANIC, guard};
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::impact::FigureBound;
-use faultline_scenario::expect::{Bound, Figure, Gauge, Measure, Total};
+use faultline_scenario::expect::{Bound, DecisiveFindings, Figure, Gauge, Measure, Total};
 use faultline_types::guest::INVARIANT_PREFIX;
 use faultline_types::kafka::metrics::Metric;
 use faultline_types::time::Span;
@@ -203,6 +203,7 @@ pub(crate) fn symptom_of_gate(gate: &str, result: &RunResult) -> Option<Symptom>
         FAIL_ON_NO_RECOVERY => symptom_of_no_recovery(result).or(Some(Symptom::NoRecovery)),
         FAIL_ON_DEGRADED => symptom_of_effect(result, |effect| effect.status == Status::Degraded)
             .or_else(|| Some(result.causes.first()?.explains)),
+        id if DecisiveFindings::ALL.has(id) => symptom_of_effect(result, |effect| effect.kind.id() == id),
         _ => match gate.split(' ').next()? {
             "--max-lost" => Some(Symptom::LostRecords),
             "--max-outage" | "--min-availability" => Some(Symptom::WriteOutage),

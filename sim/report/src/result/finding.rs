@@ -3,7 +3,7 @@
 use faultline_analysis::impact::Symptom;
 use faultline_types::time::Span;
 
-use super::answer::Status::{Degraded, Fail, Pass};
+use super::answer::Status::{CannotJudge, Degraded, Fail, Pass};
 use super::answer::{MAX_PASSING_OUTAGE, MAX_PASSING_READ_OUTAGE, Status};
 
 /// One statement about a run.
@@ -34,6 +34,11 @@ impl Finding {
         self.status != Pass || self.kind.limit().is_none()
     }
 
+    /// Returns whether it is a check that fails the run.
+    pub fn fails_check(&self) -> bool {
+        self.status == Fail && self.kind.is_check()
+    }
+
     /// Makes the finding pass if the run shows that it did no harm.
     #[must_use]
     pub(crate) fn harmless_if(self, is_harmless: bool) -> Self {
@@ -56,7 +61,7 @@ const ANY: Option<Span> = None;
 
 macro_rules! kinds {
     ($($(#[doc = $doc:literal])+ $kind:ident = $id:literal, $status:ident, $limit:ident $(, $symptom:ident)?;)*
-     @newer $($(#[doc = $new_doc:literal])+ $new:ident = $new_id:literal, $new_symptom:ident;)*) => {
+     @newer $($(#[doc = $new_doc:literal])+ $new:ident = $new_id:literal, $new_status:ident, $new_symptom:ident;)*) => {
         $($(#[doc = $new_doc])+ pub const $new: Kind = Kind::Other($new_id);)*
 
         /// The kind of a finding.
@@ -79,7 +84,7 @@ macro_rules! kinds {
                     })*
                     $($new => {
                         let symptom = Some(Symptom::$new_symptom);
-                        Row { id: $new_id, text: concat!($($new_doc),+), status: Degraded, limit: ANY, symptom }
+                        Row { id: $new_id, text: concat!($($new_doc),+), status: $new_status, limit: ANY, symptom }
                     })*
                     Self::Other(id) => Row { id, text: "", status: Pass, limit: ANY, symptom: None },
                 }
@@ -103,17 +108,17 @@ kinds! {
     /// The observations of real hosts end early.
     IncompleteHistory = "incomplete-history", Fail, ANY;
     /// No fault hit anything. If only some missed, they are listed and the run can pass.
-    UntestedFaults = "untested-faults", Degraded, ANY;
+    UntestedFaults = "untested-faults", CannotJudge, ANY;
     /// A run on real hosts did not show the number of active controllers. A gate on it fails.
-    UnobservedControllers = "unobserved-controllers", Degraded, ANY;
+    UnobservedControllers = "unobserved-controllers", CannotJudge, ANY;
     /// A run on real hosts did not show the replicas' logs. A gate on lost records fails.
-    UnobservedLogs = "unobserved-logs", Degraded, ANY;
+    UnobservedLogs = "unobserved-logs", CannotJudge, ANY;
     /// A run on real hosts did not show the subject of its recorded failure.
-    Unobservable = "unobservable", Degraded, ANY;
+    Unobservable = "unobservable", CannotJudge, ANY;
     /// A session of `sim serve` ended before all its faults had begun.
-    MissedFaults = "missed-faults", Degraded, ANY;
+    MissedFaults = "missed-faults", CannotJudge, ANY;
     /// No client connected to a session of `sim serve`.
-    NoClients = "no-clients", Degraded, ANY;
+    NoClients = "no-clients", CannotJudge, ANY;
     /// A session of `sim serve` rejected connections.
     RejectedConnections = "rejected-connections", Degraded, ANY;
     /// The run stopped at a violation, so its metrics end there.
@@ -121,17 +126,17 @@ kinds! {
 
     // Lasting harm.
     /// An acknowledged record was lost.
-    LostRecords = "lost-records", Degraded, ANY, LostRecords;
+    LostRecords = "lost-records", Fail, ANY, LostRecords;
     /// A consumer moved past a record without reading it.
-    SkippedRecords = "skipped-records", Degraded, ANY, SkippedRecords;
+    SkippedRecords = "skipped-records", Fail, ANY, SkippedRecords;
     /// Committed metadata was lost, in a way that the configuration allows.
-    LostMetadata = "lost-metadata", Degraded, ANY;
+    LostMetadata = "lost-metadata", Fail, ANY;
     /// A group lost committed offsets, in a way that the configuration allows.
-    LostOffsets = "lost-offsets", Degraded, ANY;
+    LostOffsets = "lost-offsets", Fail, ANY;
     /// A transaction lost its guarantees, in a way that the configuration allows.
-    BrokenTransactions = "broken-transactions", Degraded, ANY;
+    BrokenTransactions = "broken-transactions", Fail, ANY;
     /// The cluster did not recover.
-    NotRecovered = "not-recovered", Degraded, ANY, NoRecovery;
+    NotRecovered = "not-recovered", Fail, ANY, NoRecovery;
 
     // Writes.
     /// A producer could not write to a partition.
@@ -210,11 +215,11 @@ kinds! {
     /// The host of a real client lost power, and no other client took over.
     ClientDown = "client-down", Degraded, ANY;
     /// A real producer stopped writing, and did not resume.
-    SilentProducer = "silent-producer", Degraded, ANY;
+    SilentProducer = "silent-producer", Fail, ANY;
     /// A real consumer stopped reading, and did not resume.
-    StoppedConsumer = "stopped-consumer", Degraded, ANY;
+    StoppedConsumer = "stopped-consumer", Fail, ANY;
     /// A real consumer was still blocked at the end, or its requests failed.
-    StalledConsumer = "stalled-consumer", Degraded, ANY;
+    StalledConsumer = "stalled-consumer", Fail, ANY;
     /// A real producer seems to have given up records during an outage.
     ExpiredRecords = "expired-records", Degraded, ANY;
     /// A real consumer began to read after the first records.
@@ -253,25 +258,25 @@ kinds! {
     // `Kind` is released and cannot grow, so newer warnings are constants.
     @newer
     /// A write outage had not ended when the run did, so it meets no limit.
-    ENDLESS_WRITE_OUTAGE = "endless-write-outage", WriteOutage;
+    ENDLESS_WRITE_OUTAGE = "endless-write-outage", Degraded, WriteOutage;
     /// A read outage had not ended when the run did, so it meets no limit.
-    ENDLESS_READ_OUTAGE = "endless-read-outage", ConsumerDelay;
+    ENDLESS_READ_OUTAGE = "endless-read-outage", Degraded, ConsumerDelay;
     /// A wrong clock made retention delete records before their time.
-    EARLY_DELETION = "early-deletion", LostRecords;
+    EARLY_DELETION = "early-deletion", Fail, LostRecords;
     /// A cluster lost acknowledged records that the other end of a mirror still has.
-    LOST_COPIES = "lost-copies", LostRecords;
+    LOST_COPIES = "lost-copies", Degraded, LostRecords;
     /// Despite a mirror, no surviving cluster has some acknowledged records.
-    LOST_EVERYWHERE = "lost-everywhere", LostRecords;
+    LOST_EVERYWHERE = "lost-everywhere", Degraded, LostRecords;
     /// A planned stop or restart took a partition offline or below min ISR.
-    UNSAFE_STOP = "unsafe-stop", WriteOutage;
+    UNSAFE_STOP = "unsafe-stop", Fail, WriteOutage;
     /// A node failed to start three times in a row, or reached its supervisor's start limit.
-    CRASH_LOOP = "crash-loop", NoRecovery;
+    CRASH_LOOP = "crash-loop", Degraded, NoRecovery;
     /// A broker got SIGKILL because its shutdown outlasted the grace period.
-    SHUTDOWN_CUT_SHORT = "shutdown-cut-short", FailedStep;
+    SHUTDOWN_CUT_SHORT = "shutdown-cut-short", Degraded, FailedStep;
     /// A replica will never catch up, because new writes take all of a throttle, a link, a fetcher or a disk.
-    NEVER_CATCHES_UP = "never-catches-up", NoRecovery;
+    NEVER_CATCHES_UP = "never-catches-up", Degraded, NoRecovery;
     /// A replica needs longer to catch up than a run waits for it. Everything else recovered.
-    SLOW_CATCH_UP = "slow-catch-up", NoRecovery;
+    SLOW_CATCH_UP = "slow-catch-up", Degraded, NoRecovery;
 }
 
 impl Kind {
@@ -283,6 +288,11 @@ impl Kind {
     /// Returns the kind with an id.
     pub fn named(id: &'static str) -> Self {
         Self::ALL.iter().copied().find(|kind| kind.id() == id).unwrap_or(Self::Other(id))
+    }
+
+    /// Returns whether such a finding is the result of a check, as opposed to an effect that was measured.
+    pub fn is_check(self) -> bool {
+        matches!(self, Self::Invariant | Self::Expectation | Self::Limit | Self::IncompleteHistory)
     }
 
     /// Returns the sentences that describe it.
@@ -303,6 +313,10 @@ impl Kind {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
+    use faultline_scenario::expect::DecisiveFindings;
+
     use super::*;
 
     #[test]
@@ -311,6 +325,13 @@ mod tests {
             let status = |length| Finding::lasting(kind, length, String::new()).status;
             assert_eq!([status(limit), status(limit + Span::from_ns(1))], [Pass, Degraded], "{kind:?}");
         }
+    }
+
+    #[test]
+    fn every_effect_that_decides_the_exit_status_can_be_accepted() {
+        let decides = |kind: &&Kind| !kind.is_check() && kind.row().status > Degraded;
+        let ids = BTreeSet::from_iter(Kind::ALL.iter().filter(decides).map(|kind| kind.id()));
+        assert_eq!(ids, BTreeSet::from(DecisiveFindings::IDS));
     }
 
     #[test]

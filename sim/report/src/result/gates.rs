@@ -1,4 +1,4 @@
-//! All CI gates. [`Limits`] is a released type, so new gates go into [`Gates`].
+//! The limits that a command sets, and the findings that it accepts.
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
@@ -9,8 +9,8 @@ use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::{Inspecting, Tee};
 use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_record::subject::Subject;
-use faultline_run::run::{Finished, Run, Simulator};
-use faultline_scenario::expect::Unit;
+use faultline_run::run::{Finished, Run};
+use faultline_scenario::expect::{DecisiveFindings, Unit};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::units::show_span;
 use faultline_scenario::{Scenario, Seeds};
@@ -23,16 +23,19 @@ use super::answer::{Metrics, Status};
 use super::limits::{FAIL_ON_DEGRADED, Limits, NO_RECORD, excessive_outage, has_records, missed};
 use super::marks::{Mark, open_outages};
 use super::scorecard::MoreMetrics;
-use crate::result::RunResult;
+use crate::result::{Kind, RunResult, decisive};
 
 /// The gate on a second active controller.
 pub const FAIL_ON_SPLIT_BRAIN: &str = "--fail-on split-brain";
 /// The gate on the mark `NO RECOVERY`.
 pub const FAIL_ON_NO_RECOVERY: &str = "--fail-on no-recovery";
 
+/// The id that stands for all known bugs.
+pub const KNOWN_BUGS: &str = "known-bugs";
+
 const NO_READ: &str = "no consumer or mirror read a record";
 
-/// The gates that a run must pass. The default has none.
+/// The gates that a run must pass. The default sets no limit, and accepts none of the [decisive](decisive) findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gates {
     /// The released gates.
@@ -50,11 +53,17 @@ pub struct Gates {
     pub fail_on_no_recovery: bool,
     /// The known bugs whose failures do not fail the command.
     pub allowed_bugs: Defects,
+    /// Those of them that only `--allow known-bugs` covers. They excuse neither a loss nor a missed limit.
+    #[serde(default)]
+    pub unnamed_bugs: Defects,
+    /// The decisive findings that do not fail the command.
+    #[serde(default)]
+    pub accepted: DecisiveFindings,
 }
 
-/// Returns whether the id of a failure is that of a gate, and not of an invariant or expectation.
+/// Returns whether the id of a failure is that of a gate or a decisive finding, and not of an invariant or expectation.
 pub fn is_gate(id: &str) -> bool {
-    id.starts_with("--")
+    id.starts_with("--") || DecisiveFindings::ALL.has(id)
 }
 
 /// The id under which a run misses `--max-outage-outside`. That gate is stored as a check of the scenario.
@@ -77,9 +86,40 @@ impl From<Limits> for Gates {
 }
 
 impl Gates {
-    /// Returns whether any gate is set, so that the impact on clients must be measured.
+    /// Returns whether any limit is set.
     pub fn is_any(&self) -> bool {
-        Self { allowed_bugs: Defects::NONE, ..*self } != Self::default()
+        Self { accepted: DecisiveFindings::NONE, ..self.without_bugs() } != Self::default()
+    }
+
+    /// Returns the gates with no known bug allowed.
+    #[must_use]
+    pub fn without_bugs(self) -> Self {
+        Self { allowed_bugs: Defects::NONE, unnamed_bugs: Defects::NONE, ..self }
+    }
+
+    /// Returns the gates with these findings accepted too.
+    #[must_use]
+    pub fn accepting(self, findings: DecisiveFindings) -> Self {
+        Self { accepted: self.accepted | findings, ..self }
+    }
+
+    /// Returns the decisive findings that do not count by themselves: they are accepted, or a limit decides on them.
+    pub(super) fn waived(&self) -> DecisiveFindings {
+        let has_limit = |id| match Kind::named(id) {
+            Kind::LostRecords => self.limits.max_lost.is_some(),
+            Kind::NotRecovered => self.fail_on_no_recovery,
+            _ => false,
+        };
+        self.accepted | DecisiveFindings::of(has_limit)
+    }
+
+    /// Returns the status of a run that no check failed, from the figures that it has without gates.
+    pub fn status(&self, metrics: &Metrics, more: &MoreMetrics) -> Status {
+        let found = more.decisive(metrics);
+        if found.is_empty() {
+            return metrics.status;
+        }
+        (found - self.waived()).ids().map(decisive::status).max().unwrap_or(Status::Degraded)
     }
 
     /// Returns whether any known bug is allowed.
@@ -111,10 +151,17 @@ impl Gates {
         ];
         flags.extend(limits.into_iter().flatten());
 
-        if self.allows_bugs() {
-            let bugs: Vec<&str> = self.allowed_bugs.iter().map(Defect::word).collect();
-            let names = if bugs.len() == Defect::ALL.len() { String::new() } else { format!("={}", bugs.join(",")) };
-            flags.push(format!("--allow-known-bugs{names}"));
+        let mut allowed = Vec::from_iter(self.accepted.ids());
+        allowed.extend(self.allowed_bugs.iter().filter(|bug| !self.unnamed_bugs.has(*bug)).map(Defect::word));
+        let mut denied = Vec::new();
+        if self.unnamed_bugs != Defects::NONE {
+            allowed.push(KNOWN_BUGS);
+            denied.extend(Defect::ALL.iter().filter(|bug| !self.allowed_bugs.has(**bug)).map(|bug| bug.word()));
+        }
+        for (flag, ids) in [("--allow", allowed), ("--deny", denied)] {
+            if !ids.is_empty() {
+                flags.push(format!("{flag} {}", ids.join(",")));
+            }
         }
         flags
     }
@@ -124,7 +171,7 @@ impl Gates {
         self.max_read_outage.is_none() || more.read_outage_ns.is_some()
     }
 
-    /// Like [`Limits::exceeded`], for all gates.
+    /// Like [`Limits::exceeded`], for all gates. The decisive findings that fail the run follow, each under its id.
     pub fn exceeded(&self, metrics: &Metrics, more: &MoreMetrics) -> Vec<(&'static str, String)> {
         let open = open_outages(&more.marks);
         let mut exceeded = self.limits.exceeded_with(metrics, open.writes);
@@ -157,12 +204,20 @@ impl Gates {
             let text = format!("two controllers were active for {length} (limit: --deny split-brain)");
             exceeded.push((FAIL_ON_SPLIT_BRAIN, text));
         }
+
+        for id in (more.decisive(metrics) - self.waived()).ids().filter(|id| decisive::status(id) == Status::Fail) {
+            exceeded.push((id, decisive::describe(id, metrics)));
+        }
         exceeded
     }
 
     /// Returns the first reason why a run fails a gate: the flag and a description.
     pub fn first_failure(&self, metrics: &Metrics, more: &MoreMetrics) -> Option<(&'static str, String)> {
-        self.exceeded(metrics, more).into_iter().next().or_else(|| self.limits.first_failure(metrics))
+        if let Some(first) = self.exceeded(metrics, more).into_iter().next() {
+            return Some(first);
+        }
+        let is_denied = self.limits.fail_on_degraded && self.status(metrics, more) == Status::Degraded;
+        is_denied.then(|| (FAIL_ON_DEGRADED, metrics.headline.clone()))
     }
 
     /// Makes the first gate that the metrics miss the violation of an outcome that has none.
@@ -175,8 +230,8 @@ impl Gates {
     pub(crate) fn store(&self, outcome: &mut Outcome, missed: Option<(&str, String)>) {
         if outcome.violation.is_none()
             && let Some((flag, what)) = missed
-            && let Some(gate) = self.flags().into_iter().find(|gate| gate.starts_with(flag))
         {
+            let gate = self.flags().into_iter().find(|gate| gate.starts_with(flag)).unwrap_or_else(|| flag.to_owned());
             outcome.violation = Some(RecordedViolation { law: gate, at: outcome.ended, what });
         }
     }
@@ -230,6 +285,7 @@ pub fn are_measured(gates: &Gates, result: &RunResult) -> bool {
         },
         max_read_outage: gates.max_read_outage.map(forever),
         max_duplicates: gates.max_duplicates.map(|_| u64::MAX),
+        accepted: DecisiveFindings::ALL,
         ..Gates::default()
     };
 
@@ -249,10 +305,6 @@ impl Subject for Gates {
         schedule: &Schedule,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Result<Outcome, Infallible> {
-        if !self.is_any() {
-            return Simulator.run(scenario, seeds, schedule, on_checkpoint);
-        }
-
         let run = Run::new(scenario.clone(), seeds, schedule);
         let (finished, _) = self.finish(run, &mut |_: &Observed| {}, on_checkpoint);
         Ok(finished.outcome)

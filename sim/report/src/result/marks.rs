@@ -1,4 +1,4 @@
-//! Marks for lasting harm, which set it apart from an outage with the same verdict.
+//! Marks for lasting harm, with which a headline begins.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -10,8 +10,8 @@ use faultline_analysis::timeline::many;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
-use super::RunResult;
 use super::evidence::{Attached, Evidence};
+use super::{Kind, RunResult};
 
 /// Harm that remains when the run ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -26,6 +26,14 @@ pub enum Mark {
 impl Mark {
     /// All marks, the worst first.
     pub const ALL: [Self; 2] = [Self::DataLoss, Self::NoRecovery];
+
+    /// Returns the kind of finding that it stands for.
+    pub fn kind(self) -> Kind {
+        match self {
+            Self::DataLoss => Kind::LostRecords,
+            Self::NoRecovery => Kind::NotRecovered,
+        }
+    }
 
     /// Returns the text in reports.
     pub fn label(self) -> &'static str {
@@ -103,8 +111,8 @@ pub fn attach(marks: &mut Marks, evidence: Evidence) {
 }
 
 /// Returns the marks of a run that concern only the cluster that a failover has left behind. That is done on purpose, so
-/// neither that cluster's state nor its copies of records are lasting harm. JSON and the gates still count them.
-pub(super) fn of_abandoned_cluster(result: &RunResult) -> BTreeSet<Mark> {
+/// neither that cluster's state nor its copies of records are lasting harm. JSON and typed limits still count them.
+pub(crate) fn of_abandoned_cluster(result: &RunResult) -> BTreeSet<Mark> {
     let mut marks = BTreeSet::new();
     let Some(abandoned) = result.abandoned else { return marks };
 

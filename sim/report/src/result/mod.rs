@@ -4,7 +4,7 @@
 //!
 //! 1. [`effects`] turns the measurements into [`Finding`]s. The table of [`Kind`]s in `finding` gives each its status.
 //! 2. [`causes`] selects and orders their causes, and [`failure`] picks the one behind a missed gate or expectation.
-//! 3. `verdict` derives the run's status, [`marks`], headline and missed gates.
+//! 3. `verdict` derives the run's status, [`marks`], headline and missed gates. The [`decisive`] findings count without a gate.
 //!
 //! [`gates`] and [`limits`] define the CI gates, and [`stated`] pairs each with the measured value. [`answer`],
 //! [`scorecard`] and [`guest_metrics`] hold the metrics that campaigns store, and [`failover`] measures the RPO and RTO.
@@ -13,6 +13,7 @@
 pub mod answer;
 pub mod causes;
 pub mod class;
+pub mod decisive;
 pub mod effects;
 pub mod evidence;
 pub mod failover;
@@ -43,15 +44,16 @@ use faultline_analysis::impact::sizes::{SizeLimit, SizeReport};
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::supervisor::Trouble;
 use faultline_analysis::impact::{
-    Assessment, Cause, CauseKind, Impact, Recorder, Relief, Survival, Symptom, assess, deleted_early,
+    Assessment, Cause, CauseKind, Impact, Recorder, Relief, Survival, Symptom, assess, deleted_early, stop_diagnosing,
     supervisor_troubles, untested_faults,
 };
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::waits::Inspecting;
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
-use faultline_scenario::expect::Figure;
+use faultline_scenario::expect::{DecisiveFindings, Figure};
 use faultline_types::defect::Defect;
+use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 
 use self::answer::{Metrics, NamedCause, Status, not_simulated};
@@ -133,6 +135,8 @@ pub struct RunResult {
     misses_outside: bool,
     /// The findings before any gate is applied.
     measured: Vec<Finding>,
+    /// The decisive findings that the scenario expects, or that concern only an abandoned cluster.
+    pub(crate) excused: DecisiveFindings,
     gates: Gates,
     allowed_bugs: Vec<KnownBug>,
     verdict: Verdict,
@@ -178,7 +182,10 @@ impl RunResult {
         // Whole Kafka shows few gauges, and a warning about one that it lacks must not displace what happened.
         let is_whole = faultline_run::whole::is_whole(scenario);
         let is_aside = |finding: &Finding| is_whole && violations::is_unmeasured(finding);
-        findings.sort_by_key(|finding| (Reverse(finding.status), is_aside(finding)));
+        // Only the verdict knows which effects are accepted, so it ranks them.
+        findings.sort_by_key(|finding| {
+            (Reverse((finding.fails_check(), finding.status != Status::Pass)), is_aside(finding))
+        });
 
         let (mut causes, mut minor_causes) = causes::of(scenario, finished, &findings, &impact);
         applications::add_causes(&review, &findings, &mut causes, &mut minor_causes);
@@ -205,9 +212,11 @@ impl RunResult {
             topics,
             ..Self::of_findings(findings, impact, finished.judgement.recovery, guests)
         };
-        if !misses.is_empty() {
-            result.add_untested_faults(misses, hits);
+        result.excused = decisive::expected(scenario, &result.harm, survival);
+        for mark in marks::of_abandoned_cluster(&result) {
+            result.excused = result.excused | DecisiveFindings::only(mark.kind().id());
         }
+        result.add_untested_faults(misses, hits);
 
         let failed = finished.outcome.violation.as_ref();
         result.misses_outside = failed.is_some_and(|violation| {
@@ -218,6 +227,10 @@ impl RunResult {
         });
         result.unexpected = failed.and_then(|violation| failure::symptom(&violation.law, scenario, &result));
         if let Some(symptom) = result.unexpected {
+            causes::lead_with(&mut result, symptom);
+        } else if result.findings()[0].kind != result.measured[0].kind
+            && let Some(symptom) = failed_symptom(&result)
+        {
             causes::lead_with(&mut result, symptom);
         }
         result
@@ -263,6 +276,7 @@ impl RunResult {
             unexpected: None,
             misses_outside: false,
             measured,
+            excused: DecisiveFindings::NONE,
             gates,
             allowed_bugs: Vec::new(),
         }
@@ -275,6 +289,26 @@ impl RunResult {
         let finished = run.finish(&mut Inspecting(&mut recorder), &mut |_| ControlFlow::Continue(()));
         let result = Self::new(&scenario, &finished, recorder);
         (finished, result)
+    }
+
+    /// Like [`Self::of_run`], but faster, since the result lacks the causes of stalls.
+    pub fn without_causes(run: Run) -> (Finished, Self) {
+        let scenario = run.scenario().clone();
+        let mut recorder = Recorder::new(&scenario);
+        stop_diagnosing(&mut recorder);
+        let finished = run.finish(&mut |seen: &Observed| recorder.observe(seen), &mut |_| ControlFlow::Continue(()));
+        let result = Self::new(&scenario, &finished, recorder);
+        (finished, result)
+    }
+
+    /// Returns whether an invariant, an expectation or a limit fails the run.
+    pub fn has_failed_check(&self) -> bool {
+        self.findings()[0].fails_check()
+    }
+
+    /// Returns the decisive findings that the run has, whether or not they are accepted.
+    pub fn decisive_findings(&self) -> DecisiveFindings {
+        decisive::among(&self.measured)
     }
 
     /// Returns the status.
@@ -324,11 +358,13 @@ impl RunResult {
 
     /// Checks the run against `gates`. If one of them becomes the headline, its causes move to the front.
     pub fn enforce(&mut self, gates: &Gates) {
-        let had_failed = self.status() == Status::Fail;
+        let first = self.findings()[0].kind;
         self.gates = *gates;
         self.judge();
 
-        if !had_failed && let Some(symptom) = failed_symptom(self) {
+        if self.findings()[0].kind != first
+            && let Some(symptom) = failed_symptom(self)
+        {
             causes::lead_with(self, symptom);
         }
     }
@@ -390,16 +426,22 @@ impl RunResult {
 
     fn judge(&mut self) {
         let evidence = evidence(&self.measured, &self.harm, &self.impact, self.recovery, self.guests.clone());
-        self.verdict = Verdict::of(&Evidence { lags: &self.review.lags, ..evidence }, &self.gates, &self.allowed_bugs);
+        self.verdict = Verdict::of(
+            &Evidence { lags: &self.review.lags, excused: self.excused, ..evidence },
+            &self.gates,
+            &self.allowed_bugs,
+        );
     }
 }
 
-/// Returns the symptom of the gate or expectation that decides the status. The headline, the first cause, the story and
-/// the fix are all about it.
+/// Returns the symptom of the gate, expectation or harm that decides the status. The headline, the first cause, the story
+/// and the fix are all about it.
 pub fn failed_symptom(result: &RunResult) -> Option<Symptom> {
-    match result.findings()[0].kind {
+    let first = &result.findings()[0];
+    match first.kind {
         Kind::Expectation => result.unexpected,
         Kind::Limit => failure::symptom_of_gate(result.missed_gates().first()?.0, result),
+        _ if first.status == Status::Fail => causes::symptom(first, &result.impact, result.findings()),
         _ => None,
     }
 }
@@ -485,5 +527,12 @@ fn evidence<'a>(
     };
 
     let has_records = impact.summary.counts.sent > 0;
-    Evidence { findings, figures: Scorecard { metrics, more }, lags: &[], has_records, has_faults: impact.has_faults }
+    Evidence {
+        findings,
+        figures: Scorecard { metrics, more },
+        lags: &[],
+        excused: DecisiveFindings::NONE,
+        has_records,
+        has_faults: impact.has_faults,
+    }
 }

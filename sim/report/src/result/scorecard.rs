@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 use std::ops::Deref;
 
 use faultline_analysis::impact::open::OpenOutages;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::Kind;
 use super::answer::{Metrics, Status};
 use super::marks::{Mark, Marks, open_outages, outage_outside, printed, printed_headline};
 use super::stated;
@@ -22,6 +24,8 @@ pub struct MoreMetrics {
     pub reads_measured: bool,
     /// Lasting harm.
     pub marks: Marks,
+    /// The decisive findings that the scenario does not expect; `None` in the result of an earlier build.
+    pub decisive: Option<DecisiveFindings>,
 }
 
 /// The fields of [`MoreMetrics`] in JSON.
@@ -38,6 +42,8 @@ struct Stored {
     open_outages: Vec<Side>,
     #[serde(skip_serializing_if = "Option::is_none")]
     write_outage_outside_ns: Option<Span>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    decisive: Option<DecisiveFindings>,
 }
 
 #[derive(PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +54,7 @@ enum Side {
 }
 
 impl From<MoreMetrics> for Stored {
-    fn from(MoreMetrics { read_outage_ns, reads_measured, marks }: MoreMetrics) -> Self {
+    fn from(MoreMetrics { read_outage_ns, reads_measured, marks, decisive }: MoreMetrics) -> Self {
         let open = open_outages(&marks);
         let mut open_outages = Vec::new();
         if open.writes {
@@ -58,7 +64,7 @@ impl From<MoreMetrics> for Stored {
             open_outages.push(Side::Reads);
         }
         let (abandoned_marks, write_outage_outside_ns) = (marks.abandoned(), outage_outside(&marks));
-        Self { read_outage_ns, reads_measured, marks, abandoned_marks, open_outages, write_outage_outside_ns }
+        Self { read_outage_ns, reads_measured, marks, abandoned_marks, open_outages, write_outage_outside_ns, decisive }
     }
 }
 
@@ -71,11 +77,12 @@ impl From<Stored> for MoreMetrics {
             abandoned_marks,
             open_outages,
             write_outage_outside_ns,
+            decisive,
         } = stored;
         marks.set_abandoned(abandoned_marks);
         marks.set_outage_outside(write_outage_outside_ns);
         let [writes, reads] = [Side::Writes, Side::Reads].map(|side| open_outages.contains(&side));
-        Self { read_outage_ns, reads_measured, marks: marks.with_open(OpenOutages { writes, reads }) }
+        Self { read_outage_ns, reads_measured, marks: marks.with_open(OpenOutages { writes, reads }), decisive }
     }
 }
 
@@ -91,8 +98,21 @@ impl MoreMetrics {
         Self {
             read_outage_ns: runs.clone().filter_map(|run| run.read_outage_ns).max(),
             reads_measured: runs.clone().any(|run| run.reads_measured),
+            decisive: runs.clone().filter_map(|run| run.decisive).reduce(|all, own| all | own),
             marks: Marks::union(runs.map(|run| &run.marks)),
         }
+    }
+
+    /// Returns the decisive findings of the run. Of an earlier build's result, those are the ones that its figures show.
+    pub fn decisive(&self, metrics: &Metrics) -> DecisiveFindings {
+        let marks = printed(&self.marks);
+        let is_shown = |id| match Kind::named(id) {
+            Kind::LostRecords => marks.has(Mark::DataLoss),
+            Kind::SkippedRecords => metrics.skipped_records > 0,
+            Kind::NotRecovered => marks.has(Mark::NoRecovery),
+            _ => false,
+        };
+        self.decisive.unwrap_or_else(|| DecisiveFindings::of(is_shown))
     }
 
     /// Returns the read outage if it was measured.

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use faultline_analysis::impact::open::OpenOutages;
 use faultline_analysis::impact::served::GroupLag;
 use faultline_analysis::timeline::many;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_scenario::units::show_span;
 
 use super::answer::Status;
@@ -12,7 +13,9 @@ use super::gates::{FAIL_ON_SPLIT_BRAIN, Gates};
 use super::limits::{FAIL_ON_DEGRADED, missed};
 use super::marks::Marks;
 use super::scorecard::Scorecard;
-use super::{ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, SLOW_CATCH_UP};
+use super::{
+    CRASH_LOOP, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, NEVER_CATCHES_UP, SLOW_CATCH_UP, decisive,
+};
 use crate::rerun::allowance::{self, KnownBug};
 
 /// The inputs of a verdict.
@@ -22,6 +25,8 @@ pub(super) struct Evidence<'a> {
     pub(super) figures: Scorecard,
     /// The final lag of each group of a session.
     pub(super) lags: &'a [GroupLag],
+    /// The decisive findings that the scenario expects, or that concern only an abandoned cluster.
+    pub(super) excused: DecisiveFindings,
     pub(super) has_records: bool,
     pub(super) has_faults: bool,
 }
@@ -42,12 +47,14 @@ impl Verdict {
     pub(super) fn of(evidence: &Evidence<'_>, gates: &Gates, allowed: &[KnownBug]) -> Self {
         let mut verdict =
             Self { findings: evidence.findings.to_vec(), figures: evidence.figures.clone(), missed: Vec::new() };
+        verdict.figures.more.decisive = Some(decisive::among(evidence.findings) - evidence.excused);
+        verdict.waive(evidence.excused | gates.waived());
         verdict.summarise(&[]);
 
         verdict.missed = missed_gates(evidence, &verdict.figures, gates);
         for (flag, text) in &verdict.missed {
-            // That gate fails the command, and leaves the verdict as it is.
-            if *flag != FAIL_ON_DEGRADED {
+            // `--deny degraded` leaves the verdict as it is, and a decisive finding is among the findings already.
+            if *flag != FAIL_ON_DEGRADED && !DecisiveFindings::ALL.has(flag) {
                 verdict.findings.push(Finding::new(Kind::Limit, text));
             }
         }
@@ -55,8 +62,22 @@ impl Verdict {
         verdict
     }
 
+    /// Lowers these decisive findings to warnings.
+    fn waive(&mut self, waived: DecisiveFindings) {
+        let fails_to_recover = (decisive::among(&self.findings) - waived).has(Kind::NotRecovered.id());
+        for finding in &mut self.findings {
+            if waived.has(finding.kind.id()) {
+                finding.status = finding.status.min(Status::Degraded);
+            } else if fails_to_recover && matches!(finding.kind, CRASH_LOOP | NEVER_CATCHES_UP | Kind::FailedStep) {
+                // It says why the cluster did not recover, so it keeps its place ahead of that finding.
+                finding.status = Status::Fail;
+            }
+        }
+    }
+
     fn summarise(&mut self, allowed: &[KnownBug]) {
-        self.findings.sort_by_key(|finding| Reverse(finding.status));
+        // A failed check answers what the user asked, so it leads.
+        self.findings.sort_by_key(|finding| Reverse((finding.status, finding.fails_check())));
         let mut headline = self.findings[0].text.clone();
         if !allowed.is_empty() {
             headline = allowance::headline(allowed, &headline);
@@ -161,7 +182,7 @@ mod tests {
         });
         let more = MoreMetrics { read_outage_ns: Some(Span::ZERO), reads_measured: true, ..MoreMetrics::default() };
         let figures = Scorecard { metrics: serde_json::from_value(metrics).unwrap(), more };
-        Evidence { findings, figures, lags: &[], has_records: true, has_faults: true }
+        Evidence { findings, figures, lags: &[], excused: DecisiveFindings::NONE, has_records: true, has_faults: true }
     }
 
     fn findings<const N: usize>(kinds: [Kind; N]) -> [Finding; N] {
@@ -190,7 +211,7 @@ mod tests {
         let mut run = evidence(&all);
         run.figures.metrics.lost_records = 2;
         run.figures.metrics.recovered = false;
-        assert_eq!(first_line(&run, &Gates::default(), &[]), "DEGRADED DATA LOSS, NO RECOVERY: lost-records");
+        assert_eq!(first_line(&run, &Gates::default(), &[]), "FAIL DATA LOSS, NO RECOVERY: lost-records");
 
         let gates = limits(Limits { max_lost: Some(1), ..Limits::default() });
         let missed = "2 acknowledged records lost (limit: --max-lost 1)";
@@ -199,6 +220,40 @@ mod tests {
         let bug = KnownBug { name: "b".to_owned(), ticket: "T-1".to_owned(), fixed_in: None };
         let allowed = "allowed known bug b (T-1; fixed in no release)";
         assert_eq!(first_line(&run, &gates, &[bug]), format!("DEGRADED DATA LOSS, NO RECOVERY: {allowed}: {missed}"));
+    }
+
+    #[test]
+    fn a_decisive_finding_counts_unless_that_very_finding_is_accepted() {
+        for id in DecisiveFindings::IDS {
+            let all = findings([Kind::FailedSends, Kind::named(id)]);
+            let own = DecisiveFindings::only(id);
+            let verdict = |excused, accepted| {
+                Verdict::of(&Evidence { excused, ..evidence(&all) }, &Gates::default().accepting(accepted), &[])
+            };
+
+            let others = DecisiveFindings::ALL - own;
+            let Verdict { figures, missed, .. } = verdict(others, others);
+            assert!(figures.status > Status::Degraded && figures.headline == id, "{id}");
+            assert_eq!(missed.iter().any(|(gate, _)| *gate == id), figures.status == Status::Fail, "{id}");
+            assert_eq!(verdict(own, DecisiveFindings::NONE).figures.status, Status::Degraded, "{id}");
+            assert_eq!(verdict(DecisiveFindings::NONE, own).figures.status, Status::Degraded, "{id}");
+
+            // A campaign judges the stored figures in the same way.
+            let stored = serde_json::from_value(json!(figures.more)).unwrap();
+            assert_eq!(Gates::default().exceeded(&figures.metrics, &stored), missed, "{id}");
+            assert_eq!(Gates::default().accepting(own).status(&figures.metrics, &stored), Status::Degraded, "{id}");
+        }
+    }
+
+    #[test]
+    fn a_limit_on_losses_excuses_no_other_harm() {
+        let all = findings([Kind::LostRecords, Kind::NotRecovered]);
+        let gates = limits(Limits { max_lost: Some(2), ..Limits::default() });
+        for (count, expected) in [(1, "DEGRADED DATA LOSS: lost-records"), (2, "FAIL DATA LOSS: not-recovered")] {
+            let mut run = evidence(&all[..count]);
+            run.figures.metrics.lost_records = 2;
+            assert_eq!(first_line(&run, &gates, &[]), expected);
+        }
     }
 
     #[test]

@@ -11,6 +11,7 @@ mod files;
 mod fix;
 pub(super) mod gates;
 mod mirrors;
+mod never_green;
 mod partitions;
 pub(super) mod phrases;
 mod probes;

@@ -153,7 +153,7 @@ fn runs_as_recorded(start: &Start, expected: &Expected) -> Vec<Run> {
         let is_alike = match &expected.id[..] {
             notes::PASSED => results.is_clean(),
             id => {
-                !result.missed_gates().is_empty()
+                result.missed_gates().iter().any(|(gate, _)| id.starts_with(gate))
                     || results.violations().any(|(violated, ..)| violated == id)
                     || results.expectations.iter().any(|met| met.fails() && met.name == id)
             }

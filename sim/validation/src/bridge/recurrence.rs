@@ -13,9 +13,11 @@ use faultline_bridge::observe::notes::{self, Note};
 use faultline_invariants::{Invariant, Outcome};
 use faultline_report::result::answer::Status;
 use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates, are_measured, as_typed, is_gate};
+use faultline_report::result::limits::FAIL_ON_DEGRADED;
 use faultline_report::result::{Finding, Kind, RunResult};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_types::kafka::hosted::EXCEPTION;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
@@ -148,7 +150,7 @@ pub fn assess(
 
     let gap = match &expected.id[..] {
         FAIL_ON_SPLIT_BRAIN => controllers,
-        _ if expected.gates.limits.max_lost.is_some() => logs,
+        id if id == Kind::LostRecords.id() || expected.gates.limits.max_lost.is_some() => logs,
         _ => None,
     };
     // A failure that was not seen may have happened in a gap. One that was seen stands.
@@ -160,7 +162,7 @@ pub fn assess(
         result.add_unobserved(Finding::new(Kind::Unobservable, &text));
     }
 
-    result.apply(&expected.gates, finished);
+    result.apply(&Gates { accepted: DecisiveFindings::NONE, ..expected.gates }, finished);
     let first_difference =
         if answer == Answer::NotReproduced { Some(first_difference(history, &expected)) } else { None };
     Some(Recurrence { answer, failure: expected.id, text, first_difference })
@@ -170,14 +172,18 @@ pub fn assess(
 pub fn look_for(Expected { id, gates }: &Expected, finished: &Finished, result: &RunResult) -> (Answer, String) {
     if id == notes::PASSED {
         return match result.status() {
-            Status::Fail => (Answer::NotReproduced, "a check failed, unlike in the recorded run".to_owned()),
+            Status::Fail => (Answer::NotReproduced, "the run fails, unlike the recorded one".to_owned()),
             _ => (Answer::Reproduced, "no check failed, as in the recorded run".to_owned()),
         };
     }
     if is_gate(id) {
-        return match result.missed_gates().first() {
+        // A run that has become worse than DEGRADED still has that failure.
+        return match result.missed_gates().iter().find(|(gate, _)| id.starts_with(gate) || id == FAIL_ON_DEGRADED) {
             Some((_, text)) if are_measured(gates, result) => (Answer::Reproduced, text.clone()),
             Some((_, text)) => (Answer::NotObservable, text.clone()),
+            None if DecisiveFindings::ALL.has(id) => {
+                (Answer::NotReproduced, format!("the run has no {id}, unlike the recorded one"))
+            }
             None => {
                 (Answer::NotReproduced, format!("the run met the gate {}, which the recorded run missed", as_typed(id)))
             }

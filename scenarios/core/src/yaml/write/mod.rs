@@ -515,6 +515,9 @@ fn expect(out: &mut Text, expect: &Expect, figures: &[FigureBound], topology: &T
     if let Some(losses) = expect.permitted_losses {
         out.field("permitted_losses", losses);
     }
+    if !expect.accept.is_empty() {
+        out.field("accept", format!("[{}]", expect.accept.join(", ")));
+    }
     if !expect.known_breaches.is_empty() {
         let invariants: Vec<&str> = expect.known_breaches.iter().map(|invariant| invariant.label()).collect();
         out.field("known_violations", format!("[{}]", invariants.join(", ")));

@@ -3,10 +3,10 @@
 use faultline_report::result::answer::{MAX_PASSING_OUTAGE, Status};
 use faultline_report::result::gates::{FAIL_ON_NO_RECOVERY, FAIL_ON_SPLIT_BRAIN, Gates};
 use faultline_report::result::stated::StatedLimit;
-use faultline_report::result::{self, RunResult};
+use faultline_report::result::{self, Kind, RunResult};
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::impact::FigureBound;
-use faultline_scenario::expect::{self, Severity};
+use faultline_scenario::expect::{self, DecisiveFindings, Severity};
 use faultline_types::time::Span;
 
 use super::figure::{ALL_PPM, Figure, Shift};
@@ -100,8 +100,12 @@ impl Goal {
             all.extend(exceeded.map(|(figure, _)| *figure));
             for (gate, _) in result.missed_gates() {
                 match *gate {
+                    id if id == Kind::LostRecords.id() => {
+                        all.insert(usize::from(all.first() == Some(&Figure::Violations)), Figure::LostRecords);
+                    }
+                    id if id == Kind::SkippedRecords.id() => all.push(Figure::SkippedRecords),
                     // Outages follow from it, and only a loss is graver.
-                    FAIL_ON_NO_RECOVERY => {
+                    id if id == FAIL_ON_NO_RECOVERY || id == Kind::NotRecovered.id() => {
                         let graver =
                             all.iter().take_while(|figure| matches!(figure, Figure::Violations | Figure::LostRecords));
                         all.insert(graver.count(), Figure::NotRecovered);
@@ -151,6 +155,8 @@ impl Goal {
 
         let missed = StatedLimit::all(result).into_iter().filter(|limit| limit.met == Some(false));
         let mut gates = Vec::from_iter(missed.map(|limit| limit.gate));
+        let decisive = result.missed_gates().iter().filter(|(id, _)| DecisiveFindings::ALL.has(id));
+        gates.extend(decisive.map(|(id, _)| format!("the rule against {id}")));
         if Figure::Violations.of(result) > 0 {
             gates.push(INVARIANT.to_owned());
         }

@@ -5,7 +5,6 @@ use std::ops::ControlFlow;
 
 use faultline_analysis::impact::STALL;
 use faultline_analysis::timeline::many;
-use faultline_report::result::answer::Status;
 use faultline_report::result::failure::stall_cause;
 use faultline_report::result::gates::Gates;
 use faultline_report::result::{RunResult, harm, troubles};
@@ -239,7 +238,7 @@ impl Timing {
         }
         if let Some(step) = failed {
             self.harm = Some(format!("the step `{}` did not succeed: {}", step.text, step.detail));
-        } else if metrics.lost_records > 0 || metrics.status == Status::Fail || !metrics.recovered {
+        } else if metrics.lost_records > 0 || result.has_failed_check() || !metrics.recovered {
             self.harm = Some(metrics.headline.clone());
         }
     }

@@ -6,7 +6,6 @@ mod phases;
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
-use faultline_report::result::answer::Status;
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::migration::{self, Blocker, Procedure};
@@ -160,7 +159,7 @@ impl Rehearsal {
                 |problem| phase == Phase::Before || !matches!(problem, Problem::NoQuorum | Problem::ZooKeeperConnect);
             let is_doomed =
                 analysis.misses().any(|weakness| weakness.applies_to(&row.failure) && applies(weakness.problem));
-            let is_sound = outcome.status != Status::Fail && !is_unfinished && !is_doomed;
+            let is_sound = !outcome.is_violated && !is_unfinished && !is_doomed;
             outcome.meets_goal = outcome.meets_goal.map(|meets| meets && is_sound);
             cells.push(Cell { phase, outcome, failed_step });
         }
@@ -170,18 +169,17 @@ impl Rehearsal {
         let first_of_row = vec![OnceLock::new(); rows];
         let attributed = |index: usize, likely: &[Defect]| {
             let mut outcome = cells[index].outcome.clone();
-            let bugs = attribute(&mut outcome, &failures[index].1, likely);
-            (outcome, bugs)
+            attribute(&mut outcome, &failures[index].1, likely);
+            outcome
         };
         let explain = |index: u64| {
             let (index, row) = (index as usize, index as usize / phases);
             let mut cell = cells[index].clone();
             let outcome = &mut cell.outcome;
-            if outcome.status == Status::Fail {
-                let first =
-                    (row * phases..index).find(|cell| cells[*cell].outcome.status == Status::Fail).unwrap_or(index);
-                let (of_first, bugs) = first_of_row[row].get_or_init(|| attributed(first, &[]));
-                *outcome = if index == first { of_first.clone() } else { attributed(index, bugs).0 };
+            if outcome.is_violated {
+                let first = (row * phases..index).find(|cell| cells[*cell].outcome.is_violated).unwrap_or(index);
+                let of_first = first_of_row[row].get_or_init(|| attributed(first, &[]));
+                *outcome = if index == first { of_first.clone() } else { attributed(index, &of_first.bugs) };
             }
             for text in outcome.causes.iter_mut().map(|cause| &mut cause.text).chain([&mut outcome.headline]) {
                 *text = sample.translate(text);

@@ -89,7 +89,7 @@ pub fn all() -> Vec<Entry> {
         let severity = match Finding::new(kind, "").status {
             Status::Pass => Severity::Note,
             Status::Degraded => Severity::Warning,
-            Status::Fail => Severity::Error,
+            Status::CannotJudge | Status::Fail => Severity::Error,
         };
         let limit = kind.limit().map(|limit| format!(" Up to {}, it is a note.", about(limit))).unwrap_or_default();
         add(kind.id(), Class::Run(kind), severity, format!("{}{limit}", kind.description()));

@@ -17,6 +17,7 @@ use std::collections::BTreeSet;
 use faultline_analysis::timeline::{about, many};
 use faultline_audit_core::advice::maintenance::Fix;
 use faultline_audit_core::maintenance::{Check, Condition, Effect, Partitions, Timing};
+use faultline_report::result::answer::Status;
 use faultline_report::result::gates::Gates;
 use faultline_report::text::summary;
 use faultline_scenario::Scenario;
@@ -165,6 +166,17 @@ impl Report {
     /// Returns whether the maintenance is known to be safe.
     pub fn is_safe(&self) -> bool {
         !self.is_unsafe() && self.doubts.is_empty()
+    }
+
+    /// Returns the status that the verdict amounts to.
+    pub fn status(&self) -> Status {
+        if self.is_unsafe() {
+            Status::Fail
+        } else if self.doubts.is_empty() {
+            Status::Pass
+        } else {
+            Status::CannotJudge
+        }
     }
 
     /// Returns the unread parts of the input, if the verdict is `CANNOT JUDGE`.

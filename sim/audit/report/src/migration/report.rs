@@ -11,6 +11,7 @@ use faultline_report::html::Command;
 use faultline_report::html::audit::{self, Page, Part};
 use faultline_report::html::sheet::{self, Grid, Row, Tone};
 use faultline_report::result::answer::{NamedCause, Status};
+use faultline_report::result::gates::Gates;
 use faultline_report::text::{members, next_step};
 use faultline_scenario::migration::Procedure;
 use faultline_types::defect::Defect;
@@ -58,6 +59,23 @@ impl Report {
         self.cluster.unread.is_empty() && !self.lacks_version() && self.can_start() && !self.cells().any(misses)
     }
 
+    /// Returns the status that decides the command's exit status. A miss through bugs that `gates` allow does not count.
+    pub fn status(&self, gates: &Gates) -> Status {
+        let goal = &self.cluster.goal;
+        let has_miss = self.cells().any(|cell| misses(cell) && !cell.outcome.misses_through_allowed_bugs(gates, goal));
+        if !self.can_start() {
+            Status::Fail
+        } else if !self.cluster.unread.is_empty() {
+            Status::CannotJudge
+        } else if has_miss || self.unexplained().next().is_some() {
+            Status::Fail
+        } else if self.lacks_version() {
+            Status::CannotJudge
+        } else {
+            Status::Pass
+        }
+    }
+
     /// Returns the unread parts that withhold its verdict.
     pub fn settlement(&self) -> Settlement {
         let mut settlement = Settlement::default();
@@ -84,7 +102,7 @@ impl Report {
     }
 
     fn violated(&self) -> impl Iterator<Item = &Cell> {
-        self.cells().filter(|cell| cell.outcome.status == Status::Fail)
+        self.cells().filter(|cell| cell.outcome.is_violated)
     }
 
     /// Returns the first cell with each cause of a violation.
@@ -141,9 +159,8 @@ impl Report {
 
     /// Groups the cells of a row that miss the goal by the kind of their cause.
     fn alike<'a>(row: &'a [Cell]) -> Vec<Vec<&'a Cell>> {
-        let key = |cell: &'a Cell| match cell.outcome.status {
-            Status::Fail => hazard(cell),
-            _ => main_cause(cell).map(|cause| cause.id.as_str()),
+        let key = |cell: &'a Cell| {
+            if cell.outcome.is_violated { hazard(cell) } else { main_cause(cell).map(|cause| cause.id.as_str()) }
         };
         let mut groups: Vec<Vec<&Cell>> = Vec::new();
         for cell in row.iter().filter(|cell| misses(cell)) {
@@ -158,7 +175,7 @@ impl Report {
     /// Returns the limit of the goal that a cell's runs exceed, if any.
     fn excess(&self, cell: &Cell) -> Option<String> {
         let (goal, outcome) = (&self.cluster.goal, &cell.outcome);
-        if outcome.status == Status::Fail {
+        if outcome.is_violated {
             Some(outcome.headline.clone())
         } else if outcome.lost_records > goal.max_lost {
             Some(format!("{} lost", many(outcome.lost_records, "acknowledged record")))
@@ -303,12 +320,12 @@ impl Report {
             let mut text = match outcome.write_outage_ns.map(|_| outcome.covered_outage_ns) {
                 _ if outcome.lost_records > 0 => format!("{} lost", grouped(outcome.lost_records)),
                 None => "stopped".to_owned(),
-                Some(_) if outcome.recovery_ns.is_none() && outcome.status != Status::Fail => "no recovery".to_owned(),
+                Some(_) if outcome.recovery_ns.is_none() && !outcome.is_violated => "no recovery".to_owned(),
                 Some(Span::ZERO) => "none".to_owned(),
                 Some(outage) => about(outage),
             };
 
-            let is_violated = outcome.status == Status::Fail;
+            let is_violated = outcome.is_violated;
             if is_violated && let Some(index) = hazards.iter().position(|known| hazard(known) == hazard(cell)) {
                 text += &format!(" [{}]", index + 1);
             }

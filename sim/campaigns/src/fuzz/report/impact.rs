@@ -8,16 +8,18 @@ use faultline_analysis::timeline::{about, grouped, many};
 use faultline_invariants::{Family, Invariant};
 use faultline_report::hosted::Code;
 use faultline_report::html::sheet::Part;
+use faultline_report::result::Kind;
 use faultline_report::result::answer::{Metrics, Status};
 use faultline_report::result::failure::is_limit;
 use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates, OUTSIDE_GATE, is_gate};
 use faultline_report::result::guest_metrics::{Field, GuestMetrics};
 use faultline_report::result::limits::FAIL_ON_DEGRADED;
-use faultline_report::result::marks::{Mark, Marks, outage_outside};
+use faultline_report::result::marks::{Mark, Marks, outage_outside, printed};
 use faultline_report::result::scorecard::{MoreMetrics, harm};
 use faultline_report::text::details::rows;
 use faultline_report::text::numbers::percent;
 use faultline_run::guard::PANIC;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_scenario::units::show_span;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
@@ -148,22 +150,27 @@ impl<'a> Impacts<'a> {
         self.results.values().filter_map(|result| Some((result.seed, result.metrics.as_deref()?)))
     }
 
-    /// Counts the PASS, DEGRADED and FAIL runs. A run whose impact was not measured is counted only if it failed.
-    fn counts(&self) -> [u64; 3] {
+    /// Counts the runs of each status. A run whose impact was not measured is counted only if it failed.
+    fn counts(&self) -> [u64; 4] {
         let count = |wanted| self.results.values().filter(|result| status(result) == Some(wanted)).count() as u64;
-        [Status::Pass, Status::Degraded, Status::Fail].map(count)
+        [Status::Pass, Status::Degraded, Status::CannotJudge, Status::Fail].map(count)
     }
 
-    /// The status of the campaign; `None` if nothing failed and some runs were not measured or not run.
-    pub(super) fn status(&self) -> Option<Status> {
-        if self.is_open() {
-            return None;
+    /// Returns the status of the campaign, with which its headline begins.
+    pub fn status(&self) -> Status {
+        if self.is_open() || self.is_undecided() || self.tested_nothing() {
+            return Status::CannotJudge;
         }
-        if self.comparison.is_some() && !self.has_failure() {
-            return Some(Status::Pass);
+        if self.is_green() || self.covered.is_of_service && !self.has_failure() {
+            return Status::Pass;
         }
-        let worst = self.results.values().filter_map(status).max();
-        worst.filter(|worst| *worst > Status::Pass || self.measured().count() == self.results.len())
+        // A few seeds whose faults hit nothing leave the others' verdict standing.
+        let judged = self.results.values().filter_map(status).filter(|status| *status != Status::CannotJudge);
+        judged.max().unwrap_or(Status::Pass)
+    }
+
+    fn tested_nothing(&self) -> bool {
+        self.results.values().all(|result| status(result) == Some(Status::CannotJudge))
     }
 
     /// Returns the first line of the report.
@@ -186,11 +193,9 @@ impl<'a> Impacts<'a> {
         if self.covered.is_of_service && !self.has_failure() {
             return format!("PASS  The service survived {all}.");
         }
-        let Some(worst) = self.status() else {
-            return format!(
-                "PASS  No invariant was violated in {all}. Impact on clients was not measured; `--deny degraded` does that."
-            );
-        };
+        if let Some(first) = self.results.values().next().filter(|_| self.tested_nothing()) {
+            return format!("{CANNOT_JUDGE}  None of {all} has a verdict; seed {}: {}", first.seed, first.headline());
+        }
         if let Some(comparison) = self.comparison.filter(|_| self.is_green()) {
             let mut text = format!("PASS  In {all}, nothing is worse than on the baseline by more than chance.");
             if comparison.compared < MIN_CASES {
@@ -202,9 +207,11 @@ impl<'a> Impacts<'a> {
             return self.green_headline(&all);
         }
 
+        let worst = self.status();
         let runs = self.results.values().filter(|result| status(result) == Some(worst)).count();
         let example = self.lead().map(|result| self.describe_lead(result)).unwrap_or_default();
-        let counted = self.results.values().filter(|result| self.comparison.is_none() || result.failure.is_some());
+        let counts_all = self.comparison.is_none() && !self.covered.tests_guarantees;
+        let counted = self.results.values().filter(|result| counts_all || result.failure.is_some());
         let marks = Marks::counted(counted.map(|result| &result.more.marks), self.one);
         let allowed = match self.results.values().filter(|result| result.allowed.is_some()).count() {
             count @ 1.. if self.comparison.is_none() => {
@@ -212,13 +219,53 @@ impl<'a> Impacts<'a> {
             }
             _ => String::new(),
         };
-        format!("{worst}  {runs} of {all}{marks}{allowed}{example}")
+        let text = format!("{worst}  {runs} of {all}{marks}{allowed}{example}");
+        match self.permitted().filter(|_| self.comparison.is_none()) {
+            Some(permitted) => format!("{}. {permitted}", text.trim_end_matches('.')),
+            None => text,
+        }
+    }
+
+    /// Says that the campaign tests only Kafka's guarantees, if that is so, and counts the harm that those permitted.
+    fn permitted(&self) -> Option<String> {
+        if !self.covered.tests_guarantees || self.covered.is_of_service {
+            return None;
+        }
+        let passed = || self.results.values().filter(|result| result.finding().is_none());
+        let measured = Vec::from_iter(passed().filter_map(|result| Some((result.metrics.as_deref()?, &result.more))));
+        if measured.iter().any(|(run, _)| !run.has_cluster()) {
+            return None;
+        }
+
+        let marked = |mark| measured.iter().filter(move |(_, more)| printed(&more.marks).has(mark));
+        let mut harms = Vec::new();
+        let lost: u64 = marked(Mark::DataLoss).map(|(run, _)| run.lost_records).sum();
+        if lost > 0 {
+            let runs = many(marked(Mark::DataLoss).count() as u64, self.one);
+            harms.push(format!("the loss of {} in {runs}", many(lost, "acknowledged record")));
+        }
+        if let runs @ 1.. = marked(Mark::NoRecovery).count() {
+            harms.push(format!("no recovery in {}", many(runs as u64, self.one)));
+        }
+
+        let mut text = "The campaign tests only Kafka's guarantees".to_owned();
+        if !harms.is_empty() {
+            text += &format!(", which permitted {}", harms.join(", and "));
+        } else if !measured.is_empty() {
+            text += &format!(", and no {} that passed lost a record", self.one);
+        }
+        if let runs @ 1.. = passed().count() - measured.len() {
+            text += &format!("; an earlier version did not count the losses of {}", many(runs as u64, self.one));
+        }
+        Some(text + ".")
     }
 
     /// Formats the clause of the headline that quotes a run.
     fn describe_lead(&self, result: &ScoredCase) -> String {
         let which = if self.worst().is_some_and(|worst| worst.seed == result.seed) {
             "worst"
+        } else if failed_check(result).is_some_and(is_of_loss) {
+            "the worst that only lost records"
         } else if self.gate_beside(result).is_some() {
             "the worst that missed a limit"
         } else {
@@ -234,11 +281,23 @@ impl<'a> Impacts<'a> {
             NOT_REPRODUCIBLE => failure.what.lines().next().unwrap_or_default().to_owned(),
             _ => match self.gate_beside(result) {
                 Some(gate) => format!("{gate}; also {}", describe(failure)),
-                None => describe(failure),
+                None => match result.metrics.as_deref().filter(|_| self.hides_loss(result)) {
+                    Some(run) => {
+                        format!("{} lost; also {}", many(run.lost_records, "acknowledged record"), describe(failure))
+                    }
+                    None => describe(failure),
+                },
             },
         });
         let failure = failure.map(|text| result.marked(&text)).or_else(|| result.allowed_headline());
         failure.unwrap_or_else(|| result.headline())
+    }
+
+    /// Returns whether a run lost records that nothing accepts, and is listed under a missed limit on something else.
+    fn hides_loss(&self, result: &ScoredCase) -> bool {
+        let (Some(failure), Some(metrics)) = (failed_check(result), result.metrics.as_deref()) else { return false };
+        let has_loss = self.gates.exceeded(metrics, &result.more).iter().any(|(gate, _)| is_of_loss(gate));
+        has_loss && metrics.lost_records > 0 && is_limit(failure) && !is_of_loss(failure)
     }
 
     /// Describes the first gate that a run missed, if its failure is something that the user did not ask about.
@@ -255,7 +314,9 @@ impl<'a> Impacts<'a> {
         // Any other violation ends its run early, which leaves the metrics incomplete.
         let is_complete = is_expectation || family == Some(Family::Recovery);
         let metrics = result.metrics.as_deref()?;
-        let mut missed = self.gates.exceeded(metrics, &result.more).into_iter();
+        // The violation of a liveness invariant says as much as the finding that follows from it.
+        let is_news = |gate: &str| !DecisiveFindings::ALL.has(gate) || is_of_loss(gate);
+        let mut missed = self.gates.exceeded(metrics, &result.more).into_iter().filter(|(gate, _)| is_news(gate));
         let gate = missed.find(|(gate, _)| is_complete || self.is_beyond_repair(gate, metrics, &result.more));
         gate.map(|(_, text)| text).or_else(|| self.excessive_outage_outside(result))
     }
@@ -279,7 +340,7 @@ impl<'a> Impacts<'a> {
             "--max-outage" => limits.max_outage.is_some_and(|limit| metrics.outage() > limit),
             "--max-read-outage" => max_read_outage.is_some_and(|limit| more.read_outage() > Some(limit)),
             "--max-duplicates" => max_duplicates.is_some_and(|limit| metrics.duplicates > limit),
-            _ => gate == FAIL_ON_SPLIT_BRAIN,
+            _ => gate == FAIL_ON_SPLIT_BRAIN || is_of_loss(gate),
         }
     }
 
@@ -294,8 +355,8 @@ impl<'a> Impacts<'a> {
         }
     }
 
-    /// Returns whether a campaign of generated schedules met its gates, and no run did more than interrupt clients.
-    /// Runs with an allowed bug are not counted.
+    /// Returns whether a campaign of generated schedules met its gates, and no run did more than interrupt clients or than
+    /// the tested guarantees permit. Runs with an allowed bug are not counted.
     pub(super) fn is_green(&self) -> bool {
         if self.comparison.is_some() {
             return !self.has_failure() && self.unread.is_empty();
@@ -305,14 +366,27 @@ impl<'a> Impacts<'a> {
             result.failure.is_none()
                 && result.metrics.as_deref().is_some_and(|run| run.has_cluster() && has_no_damage(run))
         };
+        if self.permitted().is_some() {
+            return !self.has_failure() && self.unread.is_empty();
+        }
         self.one == SCHEDULE
-            && (self.gates.is_any() || self.covered.max_outage_outside.is_some())
             && self.unread.is_empty()
             && self.results.values().all(|result| result.allowed.is_some() || is_harmless(result))
     }
 
     fn green_headline(&self, all: &str) -> String {
         let allowed = self.results.values().filter(|result| result.allowed.is_some()).count();
+        if let Some(permitted) = self.permitted() {
+            let has_gate = self.gates.is_any() || self.covered.max_outage_outside.is_some();
+            let checks = if has_gate { "No invariant or gate" } else { "No invariant" };
+            let apart = match allowed {
+                0 => String::new(),
+                _ => format!(", apart from {} that hit an allowed known bug", many(allowed as u64, self.one)),
+            };
+            let stalls = if has_gate { self.longest_stalls() } else { String::new() };
+            return format!("PASS  {checks} was violated in {all}{apart}. {permitted}{stalls}");
+        }
+
         let text = match allowed {
             0 => format!("PASS  {all} met every invariant and gate, and no record was lost."),
             _ if allowed == self.results.len() => format!("PASS  {all} hit an allowed known bug."),
@@ -366,7 +440,8 @@ impl<'a> Impacts<'a> {
     fn worst_of(&self, is_candidate: impl Fn(&ScoredCase) -> bool) -> Option<&'a ScoredCase> {
         let badness = |case: &ScoredCase| case.metrics.as_deref().map(|metrics| harm(metrics, &case.more));
         let all = self.results.values().rev().filter(|result| is_candidate(result));
-        let worst = all.clone().max_by_key(|result| (result.failure.is_some(), status(result), badness(result)))?;
+        let judged = |result| status(result).filter(|status| *status != Status::CannotJudge);
+        let worst = all.clone().max_by_key(|result| (result.failure.is_some(), judged(result), badness(result)))?;
         let Some(failure) = &worst.failure else { return Some(worst) };
         // The headline quotes the failure, so it must be the largest of its kind.
         let alike = all.filter(|result| result.failure.as_ref().is_some_and(|other| other.law == failure.law));
@@ -384,7 +459,9 @@ impl<'a> Impacts<'a> {
 
         // A run that missed only a limit shows it best, since a violation brings a cause of its own.
         let is_typed_limit = |id: &str| is_gate(id) && id != FAIL_ON_DEGRADED || id == OUTSIDE_GATE;
-        self.worst_of(|result| failed_check(result).is_some_and(is_typed_limit))
+        self.worst_of(|result| failed_check(result).is_some_and(is_of_loss))
+            .or_else(|| self.worst_of(|result| self.hides_loss(result)))
+            .or_else(|| self.worst_of(|result| failed_check(result).is_some_and(is_typed_limit)))
             .or_else(|| self.worst_of(|result| self.gate_beside(result).is_some()))
             .or(Some(worst))
     }
@@ -537,10 +614,11 @@ impl<'a> Impacts<'a> {
 
         let measured = self.measured().count();
         if measured > 0 {
-            let [pass, degraded, fail] = self.counts();
+            let [pass, degraded, unjudged, fail] = self.counts();
+            let unjudged = if unjudged > 0 { format!(", {unjudged} without a verdict") } else { String::new() };
             let old = self.results.values().filter(|result| status(result).is_none()).count();
             let old = if old > 0 { format!(", {old} stored without their impact") } else { String::new() };
-            rows(&mut out, "Verdicts", [format!("{pass} PASS, {degraded} DEGRADED, {fail} FAIL{old}")]);
+            rows(&mut out, "Verdicts", [format!("{pass} PASS, {degraded} DEGRADED, {fail} FAIL{unjudged}{old}")]);
         }
 
         rows(&mut out, "Also missed", self.further_gates());
@@ -608,11 +686,10 @@ impl<'a> Impacts<'a> {
             return Value::Null;
         }
 
-        let [pass, degraded, fail] = self.counts();
+        let [pass, degraded, unjudged, fail] = self.counts();
         let causes = causes(self.measured().map(|(_, run)| run)).into_iter();
         let causes: Vec<_> = causes.map(|(id, runs, text)| json!({"id": id, "runs": runs, "text": text})).collect();
-        let mut value =
-            json!({"measured": measured, "pass": pass, "degraded": degraded, "fail": fail, "causes": causes});
+        let mut value = json!({"measured": measured, "pass": pass, "degraded": degraded, "cannot_judge": unjudged, "fail": fail, "causes": causes});
         let marked = |mark| self.results.values().filter(|result| result.more.marks.has(mark)).count();
         value["data_loss"] = json!(marked(Mark::DataLoss));
         value["no_recovery"] = json!(marked(Mark::NoRecovery));
@@ -631,6 +708,10 @@ impl<'a> Impacts<'a> {
 }
 
 const HEAD: [&str; 4] = ["min", "median", "max", "worst seed"];
+
+fn is_of_loss(gate: &str) -> bool {
+    gate == "--max-lost" || gate == Kind::LostRecords.id()
+}
 
 /// Returns the id of the invariant, expectation or gate that fails a run.
 fn failed_check(result: &ScoredCase) -> Option<&str> {

@@ -177,6 +177,8 @@ pub struct Covered {
     allows_stranded_leader: bool,
     /// Whether the subject is a user's service. The runs then have no clients whose impact could be measured.
     is_of_service: bool,
+    /// See [`Spec::tests_guarantees`].
+    tests_guarantees: bool,
 }
 
 /// Describes what a campaign exercised.
@@ -189,6 +191,7 @@ pub fn covered(spec: &Spec, summary: &Summary) -> Covered {
         runbooks: super::runbook::describe(&summary.reached, case_noun(spec)),
         max_outage_outside: gate.map(|gate| Span::from_ns(gate.bound.max)),
         allows_stranded_leader: Options::of(spec).allows_stranded_leader,
+        tests_guarantees: spec.tests_guarantees(),
         is_of_service: base.as_ref().is_some_and(faultline_scenario::service::is_tested),
     }
 }
@@ -266,7 +269,7 @@ pub fn text(report: &Report<'_>, dir: Option<&Path>, more: &str, verbose: bool) 
         );
     }
 
-    if !summary.reached.is_empty() && !report.impacts.is_green() {
+    if !summary.reached.is_empty() && (spec.tests_guarantees() || !report.impacts.is_green()) {
         write_shares(&mut out, summary, noun);
     }
     out.push_str(more);

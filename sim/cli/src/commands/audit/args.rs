@@ -68,7 +68,7 @@ pub struct AuditArgs {
     /// Maximum number of acknowledged records that may be lost.
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Goal")]
     pub max_lost: u64,
-    /// Exit with status 1 if the cluster misses the goal, or if an application is DEGRADED.
+    /// Exit with status 1 if an application is DEGRADED too. A missed goal gives that status in any case.
     #[arg(long, help_heading = "Goal")]
     pub check: bool,
     /// Configuration files of the user's own cluster.

@@ -59,7 +59,5 @@ pub(super) fn audit(
         output::page(args.page.as_deref(), || report.html()),
         args.out.as_deref().map_or(Ok(()), |path| write(path, &report.runbook().to_yaml())),
     ];
-    let has_failed = !report.can_start() || report.unexplained().next().is_some() || args.check && !report.meets_goal();
-    Ok((if has_failed { Exit::Broken } else { Exit::Clean })
-        .with_output_errors(written.into_iter().filter_map(Result::err)))
+    Ok(Exit::from(report.status(&invocation.gates)).with_output_errors(written.into_iter().filter_map(Result::err)))
 }

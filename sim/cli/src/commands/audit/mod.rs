@@ -135,9 +135,7 @@ pub(crate) fn audit(args: &AuditArgs, options: &AuditOptions, invocation: &Invoc
             .filter(|_| !report.is_withheld())
             .map_or(Ok(()), |directory| write_plans(directory, &report)),
     ];
-    let has_failed = report.violations() > 0 || !report.denied().is_empty() || args.check && !report.is_accepted();
-    Ok((if has_failed { Exit::Broken } else { Exit::Clean })
-        .with_output_errors(written.into_iter().filter_map(Result::err)))
+    Ok(Exit::from(report.status()).with_output_errors(written.into_iter().filter_map(Result::err)))
 }
 
 fn choose(args: &AuditArgs, options: &AuditOptions, invocation: &Invocation) -> Result<Chosen, Failure> {

@@ -19,7 +19,6 @@ use faultline_engine::kernel::Observer;
 use faultline_invariants::Outcome as InvariantOutcome;
 use faultline_record::record::{Outcome, RecordedViolation};
 use faultline_report::json::{JsonLines, write_now, write_report};
-use faultline_report::result::RunResult;
 use faultline_report::result::answer::Status;
 use faultline_report::result::outcome::{Reporter, RunReport};
 use faultline_report::text::{self, details};
@@ -89,7 +88,7 @@ fn print_text(history: &History, flags: &OutputFlags, mut out: impl Write) -> Re
         )?;
     }
     out.flush()?;
-    Ok(exit(&report.result))
+    Ok(Exit::of(&report.result))
 }
 
 /// Lists the invariants that could not be checked, by reason.
@@ -118,7 +117,7 @@ fn print_json(history: &History, flags: &OutputFlags, out: impl Write) -> Result
         }
     })?;
     write_now(&mut lines, &Vec::from_iter(recurrence.iter().map(Recurrence::json)));
-    let exit = exit(&report.result);
+    let exit = Exit::of(&report.result);
     write_report(&mut lines, &finished, &report, None, exit as u8);
     lines.finish()?;
     Ok(exit)
@@ -202,8 +201,4 @@ fn finished(verdict: &Verdict) -> Finished {
         quiet_since,
         delivered: observations,
     }
-}
-
-fn exit(result: &RunResult) -> Exit {
-    if result.gates().rejects(result.status()) { Exit::Broken } else { Exit::Clean }
 }

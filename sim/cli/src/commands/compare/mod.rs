@@ -16,11 +16,13 @@ use crate::options::changes::{Changes, seeds};
 use crate::options::cluster::ClusterArgs;
 use crate::options::cut::CutArgs;
 use crate::options::invocation::Invocation;
-use crate::options::{plan, set};
+use crate::options::{gate, plan, set};
+use crate::output::tally::Tally;
 use crate::{Exit, Failure, output};
 
 /// Arguments of `sim compare`.
 #[derive(Debug, Args)]
+#[command(args = gate::of_tables())]
 pub struct CompareArgs {
     /// A built-in scenario or a scenario file. Its faults are applied to every compared variant, including a cluster
     /// from `--cluster`.
@@ -67,6 +69,7 @@ pub struct CompareArgs {
 /// The input is invalid, the faults of the first scenario hit nothing in the second, or the output cannot be written.
 pub(crate) fn compare(args: &CompareArgs, invocation: &Invocation) -> Result<Exit, Failure> {
     let (variants, remarks) = variants::all(args, invocation)?;
+    let gates = &invocation.gates;
     let (from, to) = args.seeds;
     for variant in &variants {
         plan::check_memory(&variant.scenario, to - from, campaign::threads(args.jobs))?;
@@ -81,13 +84,20 @@ pub(crate) fn compare(args: &CompareArgs, invocation: &Invocation) -> Result<Exi
     let count = variants.len() as u64;
     let total = (to - from).saturating_mul(count);
     let work = Work::new(total, args.jobs)?;
-    let runs = work.map(0..total, |run| measure(&variants[(run % count) as usize].scenario, from + run / count));
-    let exit = work.end().unwrap_or(Exit::Clean);
-    let Some(comparison) = Comparison::new(variants, from, runs) else { return Ok(exit) };
+    let runs = work.map(0..total, |run| measure(&variants[(run % count) as usize].scenario, from + run / count, gates));
+    let interrupted = work.end();
+    let mut tally = Tally::default();
+    for (_, run) in runs.values() {
+        tally.add(run, gates);
+    }
+    let Some(comparison) = Comparison::new(variants, from, runs) else {
+        return Ok(interrupted.unwrap_or(Exit::CANNOT_JUDGE));
+    };
     match args.format {
         Format::Text => text::write(&comparison, &mut out)?,
         Format::Json => comparison.json().iter().try_for_each(|line| writeln!(out, "{line}"))?,
     }
     out.flush()?;
+    let exit = interrupted.unwrap_or_else(|| tally.exit());
     Ok(exit.with_output_errors(output::page(args.page.as_deref(), || page::html(&comparison)).err()))
 }

@@ -66,8 +66,8 @@ pub(super) fn all(args: &CompareArgs, invocation: &Invocation) -> Result<(Vec<Va
             // a user's file are SLOs, so they stay.
             if origin.is_some_and(|name| faultline_scenario::library::find(name).is_ok()) {
                 scenario = scenario.in_each_cluster(|cluster| {
-                    cluster.expect =
-                        Expect { known_breaches: cluster.expect.known_breaches.clone(), ..Expect::default() };
+                    let Expect { known_breaches, accept, .. } = cluster.expect.clone();
+                    cluster.expect = Expect { known_breaches, accept, ..Expect::default() };
                 });
             }
 

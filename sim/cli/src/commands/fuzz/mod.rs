@@ -3,6 +3,7 @@
 pub(crate) mod args;
 #[cfg(unix)]
 mod file_times;
+mod goal;
 pub(super) mod inputs;
 pub(super) mod origin;
 mod outdated;
@@ -74,17 +75,18 @@ pub(crate) fn fuzz(args: &FuzzArgs, more: &SubjectArgs, invocation: &Invocation)
     request.resume(args.outputs.out.as_deref(), args.scenario(), &args.cluster, &args.changes, invocation)?;
     let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
-    let gates = &Options::of(spec).add_gates(*gates);
+    let gates = &spec.gates(*gates);
     let unchecked = unchecked(&spec.base().map_err(Failure::Input)?, spec.configuration);
     if args.show {
         return show(spec, &swarm);
     }
     let time = args.time.as_deref().map(|text| time_limit("--for", text)).transpose()?;
     gate::check(gates, &swarm.base)?;
-    // The metrics of guests are collected in any case.
+    // A search for violations counts its losses, but has no use for their causes.
     let has_gate = gates.is_any() || invocation.max_outage_outside.is_some() || Baseline::of(spec).is_some();
-    let runner = Measured { inner: Forks, enabled: has_gate || !swarm.base.guests.is_empty() };
-    let job = kubernetes::plan_job(&args.kubernetes, spec, &swarm.base, runner.enabled, gates, time)?;
+    let diagnoses = has_gate || !spec.tests_guarantees() || !swarm.base.guests.is_empty();
+    let runner = Measured { inner: Forks, diagnoses };
+    let job = kubernetes::plan_job(&args.kubernetes, spec, &swarm.base, diagnoses, gates, time)?;
     let job = job.map(|job| job.with_jars(invocation.jars.flags_for_pods()));
     let runner = Gated { inner: runner, gates: *gates };
     if let Some(job) = &job
@@ -204,7 +206,7 @@ fn request(
         prepare_migration(&mut scenario).map_err(|why| Failure::Input(format!("--profile migration: {why}")))?;
         Profile::Operations
     } else if args.profile == WIDE_PROFILE {
-        if args.keep_schedule || more.fault_budget.is_some() || args.strategy == StrategyArg::Guided {
+        if args.keep_schedule || more.budget().is_some() || args.strategy == StrategyArg::Guided {
             let why =
                 "generates its own schedules, so it takes no --keep-schedule, --fault-budget or --strategy guided";
             return Err(Failure::Input(format!("--profile {WIDE_PROFILE} {why}")));
@@ -234,16 +236,8 @@ fn request(
     if !unread.is_empty() && unread_values == UnreadValues::Favourable {
         assume_favourable(&mut scenario, &mut censuses);
     }
-    if more.fault_budget.is_some() {
-        scenario = censuses
-            .iter()
-            .try_fold(scenario, |all, census| census.with_grouped_sites(&all))
-            .map_err(Failure::Input)?;
-    }
-    invocation.jars.host(&mut scenario)?;
-    let census = censuses.first().cloned().unwrap_or_else(|| Census::of(&scenario));
     let Subject { scenario, configuration, options, given_settings, implied, notice } =
-        Subject::choose((args, more), profile, scenario, census, gates, invocation)?;
+        Subject::choose((args, more), profile, scenario, &censuses, gates, invocation)?;
     if args.keep_schedule && scenario.faults.is_empty() {
         let why = "has no `schedule.steps` or `schedule.faults` to keep; pass a runbook with --scenario";
         return Err(Failure::Input(format!("--keep-schedule: {} {why}", scenario.name)));

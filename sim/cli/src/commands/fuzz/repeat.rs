@@ -11,7 +11,7 @@ use faultline_scenario::swarm::Configuration;
 use serde::{Deserialize, Serialize};
 
 use super::args::FuzzArgs;
-use super::subject::GENERATE;
+use super::subject::{GENERATE, NO_BUDGET};
 use crate::Failure;
 use crate::commands::kubernetes::args::KubernetesArgs;
 use crate::options::gate;
@@ -73,6 +73,10 @@ impl Repeat {
             Configuration::Kept => words.extend(["--keep-configuration", "--steady"]),
             Configuration::KeptSchedule => words.push("--keep-schedule"),
         }
+        // A file that states no options would get the default budget.
+        if !spec.configuration.is_generated() && Options::of(spec) == Options::default() {
+            words.extend(NO_BUDGET);
+        }
         let is_guided = spec.strategy == Strategy::Guided;
         if is_guided {
             words.extend(["--strategy", "guided"]);
@@ -111,7 +115,9 @@ impl Repeat {
     pub(super) fn is_same_campaign(&self, other: &Self) -> bool {
         let options = |template: &Self| {
             let (Self::Campaign { again, .. } | Self::Run(again)) = template.without_gates();
-            again.without(GENERATE).without("--steady").sorted_options()
+            let mut options = again.without(GENERATE).without("--steady").sorted_options();
+            options.retain(|option| *option != NO_BUDGET);
+            options
         };
         options(self) == options(other)
     }
@@ -125,7 +131,12 @@ impl Repeat {
 
     /// Returns the template without the flags that `build` lacks.
     pub(super) fn for_build(&self, build: &str) -> Self {
-        let template = match self.without_gates() {
+        let mut own = self.clone();
+        if builds::lacks_default_budget(build) {
+            let (Self::Campaign { again, .. } | Self::Run(again)) = &mut own;
+            again.remove(&NO_BUDGET);
+        }
+        let template = match own.without_gates() {
             Self::Campaign { again, from } => Self::Campaign { again: again.without(GENERATE), from },
             run @ Self::Run(_) => run,
         };
@@ -135,7 +146,7 @@ impl Repeat {
                 template.set_gates(released.unwrap_or_else(|_| self.gates()));
                 template
             }
-            _ if !builds::is_early_release(build) => self.clone(),
+            _ if !builds::is_early_release(build) => own,
             Self::Campaign { again, from } => Self::Campaign { again: again.without("--steady"), from },
             run @ Self::Run(_) => run,
         }

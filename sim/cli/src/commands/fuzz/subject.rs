@@ -7,6 +7,7 @@ use faultline_audit_core::sample::light_load;
 use faultline_campaigns::fuzz::origin::GivenSettings;
 use faultline_campaigns::fuzz::own::Options;
 use faultline_campaigns::fuzz::reduced::needs_exact_pace;
+use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::read_spec;
 use faultline_report::result::gates::Gates;
 use faultline_scenario::budget::FaultBudget;
@@ -17,20 +18,22 @@ use faultline_scenario::swarm::{Configuration, Profile, WIDE_PROFILE};
 use faultline_scenario::{Scenario, library};
 
 use super::args::{FuzzArgs, StrategyArg};
-use super::{check_applications, generated};
+use super::{check_applications, generated, goal};
 use crate::options::invocation::Invocation;
 use crate::{Failure, guests, output};
 
 pub(super) const GENERATE: &str = "--generate-configuration";
+pub(super) const NO_BUDGET: [&str; 2] = ["--fault-budget", "none"];
 
 /// Flags that the released [`FuzzArgs`] has no fields for.
 #[derive(Debug, Default, Args)]
 pub(crate) struct SubjectArgs {
     /// Generate only failures that the cluster is meant to survive: `one-host`, `one-site`, a count such as `2-hosts`,
-    /// or `one-site+one-host`. A host counts until the cluster has caught up. Implies `--keep-configuration` and
-    /// `--fail-on no-recovery`.
-    #[arg(long, value_name = "BUDGET")]
-    pub fault_budget: Option<FaultBudget>,
+    /// or `one-site+one-host`. A host counts until the cluster has caught up. A named cluster gets `one-site`, or
+    /// `one-host` if it is in one site. With `none`, the campaign tests only Kafka's guarantees, which permit some
+    /// losses. Implies `--keep-configuration`.
+    #[arg(long, value_name = "BUDGET", value_parser = budget)]
+    fault_budget: Option<GivenBudget>,
     /// Replace the cluster, settings and clients with random ones. This is the default only for built-in scenarios.
     #[arg(long, conflicts_with = "fault_budget")]
     generate_configuration: bool,
@@ -41,7 +44,23 @@ pub(crate) struct SubjectArgs {
     pub(super) service: super::service::ServiceArgs,
 }
 
+/// A value of `--fault-budget`.
+#[derive(Clone, Copy, Debug)]
+struct GivenBudget(Option<FaultBudget>);
+
+fn budget(text: &str) -> Result<GivenBudget, String> {
+    if text == NO_BUDGET[1] {
+        return Ok(GivenBudget(None));
+    }
+    text.parse().map(|budget| GivenBudget(Some(budget))).map_err(|why| format!("{why}, or `none`"))
+}
+
 impl SubjectArgs {
+    /// Returns the budget that was typed, unless it is `none`.
+    pub(super) fn budget(&self) -> Option<FaultBudget> {
+        self.fault_budget?.0
+    }
+
     /// Takes the word in `sim fuzz -- FILE` for the scenario. The command of a service has several.
     pub(crate) fn find_scenario(&mut self, args: &mut FuzzArgs) {
         let is_alone = self.service.command.len() == 1 && args.scenario().is_none();
@@ -72,25 +91,17 @@ impl Subject {
         (args, more): (&FuzzArgs, &SubjectArgs),
         profile: Profile,
         mut scenario: Scenario,
-        census: Census,
+        censuses: &[Census],
         gates: &Gates,
         invocation: &Invocation,
     ) -> Result<Self, Failure> {
         let file = args.scenario().filter(|name| library::find(name).is_err());
         let (mut options, mut given_settings) = exported_options(file)?;
-        options.fault_budget = more.fault_budget.or(options.fault_budget);
-        if let Some(budget) = options.fault_budget {
-            check_budget(budget, args, &scenario)?;
-            options.accepted =
-                Some(invocation.policy.accepted()).filter(|it| !it.is_none()).unwrap_or(options.accepted);
-            options.allows_stranded_leader |= invocation.policy.allows_stranded_leader();
-            if options.allows_stranded_leader {
-                allow_stranded_leader(&mut scenario.expect);
-            }
-        }
+        let is_exported = options != Options::default();
         // Generated mirrors have no limit on their lag.
         let bounds_lag = invocation.max_mirror_lag.is_some();
-        let keeps = args.keep_configuration || args.keep_schedule || bounds_lag || options != Options::default();
+        let keeps =
+            args.keep_configuration || args.keep_schedule || bounds_lag || is_exported || more.fault_budget.is_some();
         if more.generate_configuration {
             guests::refuse(&scenario, GENERATE, "they depend on the scenario's hosts")?;
             if keeps {
@@ -122,6 +133,51 @@ impl Subject {
                 "note: random clusters, settings and clients replace those of {}; --keep-configuration tests it as given",
                 scenario.name
             ));
+        }
+
+        // These have checks of their own, or generate faults that no budget could hold.
+        let takes_budget = scenario.guests.is_empty()
+            && !faultline_scenario::service::is_tested(&scenario)
+            && args.strategy == StrategyArg::Random
+            && args.profile != WIDE_PROFILE;
+        let mut has_default_budget = is_kept && takes_budget && !is_exported && more.fault_budget.is_none();
+        if has_default_budget && older.is_some_and(Spec::tests_guarantees) {
+            output::print_stderr("note: the stored campaign has no fault budget; a new --out tests the cluster's goal");
+            has_default_budget = false;
+            implied.extend(NO_BUDGET);
+        }
+        if has_default_budget || more.budget().is_some() {
+            for census in censuses {
+                scenario = census.with_grouped_sites(&scenario).map_err(Failure::Input)?;
+            }
+        }
+        invocation.jars.host(&mut scenario)?;
+        let census = censuses.first().cloned().unwrap_or_else(|| Census::of(&scenario));
+
+        if let Some(GivenBudget(given)) = more.fault_budget {
+            options.fault_budget = given;
+        } else if has_default_budget {
+            options.fault_budget = Some(goal::budget(&scenario)?);
+        }
+        let mut notice = None;
+        if let Some(budget) = options.fault_budget {
+            check_budget(budget, args, &scenario)?;
+            options.accepted =
+                Some(invocation.policy.accepted()).filter(|it| !it.is_none()).unwrap_or(options.accepted);
+            options.allows_stranded_leader |= invocation.policy.allows_stranded_leader();
+
+            let mut limited = scenario.clone();
+            if !is_exported && goal::limit_outage(&mut limited, invocation)? {
+                // A stored campaign resumes under other gates, but the limit is part of its scenario.
+                if stored.as_ref().is_some_and(|stored| stored.base().is_ok_and(|base| !goal::limits_outage(&base))) {
+                    notice = Some("the campaign began without --max-outage-outside; a new one limits it".to_owned());
+                } else {
+                    (scenario, options.allows_stranded_leader) = (limited, true);
+                }
+            }
+            if options.allows_stranded_leader {
+                allow_stranded_leader(&mut scenario.expect);
+            }
         }
 
         let mut is_steady = generated(args.steady, &args.changes) == Configuration::Drawn;
@@ -157,7 +213,7 @@ impl Subject {
                 None => !needs_exact_pace(gates, &scenario),
             };
         }
-        let notice = pace_notice(options, gates, &scenario);
+        let notice = notice.or_else(|| pace_notice(options, gates, &scenario));
         Ok(Self { scenario, configuration, options, given_settings, implied, notice })
     }
 }

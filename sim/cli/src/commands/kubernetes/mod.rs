@@ -30,13 +30,13 @@ pub(crate) fn plan_job(
     args: &KubernetesArgs,
     spec: &Spec,
     base: &Scenario,
-    measured: bool,
+    diagnoses: bool,
     gates: &Gates,
     time: Option<Duration>,
 ) -> Result<Option<JobPlan>, Failure> {
     let Some(options) = args.options() else { return Ok(None) };
     crate::guests::refuse(base, "--kubernetes", "its pods run `sim`, which lacks their code; use --shard and `merge`")?;
-    Ok(Some(JobPlan::new(options, spec, base, measured, gates, time)?))
+    Ok(Some(JobPlan::new(options, spec, base, diagnoses, gates, time)?))
 }
 
 /// Prints the manifest.

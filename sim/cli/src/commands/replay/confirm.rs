@@ -12,10 +12,12 @@ use faultline_analysis::timeline::many;
 use faultline_audit_core::advice::suggest;
 use faultline_bridge::observe::notes::PASSED;
 use faultline_hosted::{Jars, RELEASE};
+use faultline_record::file::Context;
 use faultline_record::record::{Checkpoint, Record};
 use faultline_report::plan::Plan;
 use faultline_report::recording::ReplayFile;
 use faultline_report::result::answer::Status;
+use faultline_report::result::gates::Gates;
 use faultline_report::result::outcome::{Reporter, RunReport};
 use faultline_report::result::{Kind, RunResult};
 use faultline_report::text::command::command;
@@ -161,7 +163,8 @@ impl Trial {
         is_enough: fn(&Attempt) -> bool,
     ) -> Result<Self, Failure> {
         let id = file.record.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
-        let expected = Expected { id: id.to_owned(), gates: file.gates };
+        // Any other loss on this code is a failure too, unless the recording accepted it.
+        let expected = Expected { id: id.to_owned(), gates: Gates { accepted: file.all_gates.accepted, ..file.gates } };
         let effect = Effect::of(file);
         let mut shown = Attempt::new(plan, &expected, invocation)?.compared_with(effect.as_ref());
         let mut tried = 1;
@@ -208,17 +211,11 @@ impl Trial {
     fn save(&self, original: &ReplayFile) -> Result<ReplayFile, Failure> {
         let record = self.shown.plan.record(&self.shown.finished, self.shown.checkpoints.clone());
         let path = free_name(Path::new(&original.path), &record);
-        faultline_record::file::write(&path, &record)
+        let (gates, all_gates) = (original.gates, Gates { accepted: original.all_gates.accepted, ..original.gates });
+        let context = Context { origin: None, gates: all_gates.flags(), keep_going: false };
+        faultline_record::file::write_with_context(&path, &record, &context)
             .map_err(|error| Failure::Input(format!("the replay file was not saved: {error}")))?;
-        let gates = original.gates;
-        Ok(ReplayFile {
-            path: path.display().to_string(),
-            record,
-            origin: None,
-            gates,
-            all_gates: gates,
-            keep_going: false,
-        })
+        Ok(ReplayFile { path: path.display().to_string(), record, origin: None, gates, all_gates, keep_going: false })
     }
 }
 

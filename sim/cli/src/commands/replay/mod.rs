@@ -12,6 +12,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use faultline_audit_core::advice::NoFiles;
+use faultline_bridge::observe::notes::PASSED;
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_record::player::{self, Divergence, Verdict};
 use faultline_record::record::{Checkpoint, Outcome};
@@ -31,6 +32,7 @@ use faultline_run::run::{Finished, Run};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::time::Instant;
+use faultline_validation::bridge::recurrence::{Expected, look_for};
 use serde_json::{Map, Value, json};
 
 use super::run::print;
@@ -108,9 +110,17 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
             guests::difference(&file.record.scenario, &|| file.plan().begin(), comparison.outcome())
         }
     };
+    // Only the build that recorded a run must repeat it event by event. Another answers whether its failure recurs.
+    let answer = report.as_ref().filter(|_| error.is_none() && !file.is_of_this_build()).map(|(finished, report)| {
+        let id = file.record.outcome.violation.as_ref().map_or(PASSED, |violation| &violation.law);
+        look_for(&Expected { id: id.to_owned(), gates: file.gates }, finished, &report.result)
+    });
     match (args.format, &error) {
         (Format::Json, _) => {
             let mut line = Map::from_iter([("type".to_owned(), "replay".into())]);
+            if let Some((answer, _)) = &answer {
+                line.insert("answer".to_owned(), answer.words().into());
+            }
             line.extend(comparison.json());
             if let Some(code) = Code::of(&file.record.scenario) {
                 line.extend([("kafka_code".to_owned(), json!(code)), ("kafka_log".to_owned(), json!(log_file))]);
@@ -119,6 +129,9 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
         }
         (Format::Text, Some(error)) => write!(out, "{}{error}", header(&file))?,
         (Format::Text, None) => {
+            if let Some((answer, evidence)) = &answer {
+                writeln!(out, "{}: {evidence}\n", answer.words())?;
+            }
             write!(out, "{}", comparison.text())?;
             if let Some((finished, report)) = &mut report {
                 let plan = file.plan();
@@ -142,10 +155,11 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
             }
         }
     }
-    Ok(match comparison.outcome().violation {
-        _ if matches!(comparison.verdict, Verdict::Diverged(_)) => Exit::Internal,
-        Some(_) => Exit::Broken,
-        None => Exit::Clean,
+    Ok(match &report {
+        _ if error.is_some() => Exit::Internal,
+        Some((_, report)) if comparison.outcome().violation.is_none() => Exit::of(&report.result),
+        // The replay file of an allowed bug still fails.
+        _ => Exit::Broken,
     })
 }
 

@@ -40,7 +40,7 @@ pub(super) struct Pending<'a> {
 
 impl Checked {
     pub(super) fn exit(&self) -> Exit {
-        if self.report.is_safe() { Exit::Clean } else { Exit::Broken }
+        self.report.status().into()
     }
 
     /// Prints the verdict as text. The JSON line comes with the fixes.

@@ -130,7 +130,7 @@ pub(super) fn answer_hidden_target(
         Format::Text => writeln!(out, "{}", hidden.text())?,
     }
     out.flush()?;
-    Ok(Some(Exit::Broken))
+    Ok(Some(Exit::CANNOT_JUDGE))
 }
 
 /// Rejects a planned stop whose answer would mislead.

@@ -146,7 +146,12 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         }
     };
     let Some(Ended { exit, finished, result }) = ended else { return Ok(Exit::Internal) };
-    let exit = of_check.as_ref().filter(|_| exit == Exit::Clean).map_or(exit, |(exit, ..)| *exit);
+    let exit = match of_check {
+        Some((of_check, ..)) if exit == Exit::Clean || exit == Exit::CANNOT_JUDGE && of_check == Exit::Broken => {
+            of_check
+        }
+        _ => exit,
+    };
     let journal = journal.map_or(Ok(()), |journal| journal.write(&finished));
     let written = args.flags.result.as_deref().map_or(Ok(()), |path| {
         let parts = parts::of(&plan, &finished, &result, &advice::warnings(&plan.scenario));

@@ -243,19 +243,15 @@ pub(super) fn print_json(
     Ok(Some(Ended { exit, result: report.result, finished }))
 }
 
-/// Applies the CI gates. Returns the exit status, and the decision of `--allow-known-bugs` on a failed run.
+/// Applies the CI gates. Returns the exit status, and the decision on the allowed bugs for a failed run.
 pub(crate) fn enforce(
     plan: &Plan,
     finished: &mut Finished,
     result: &mut RunResult,
     gates: &Gates,
 ) -> (Exit, Option<Allowance>) {
-    result.apply(gates, finished);
-    let has_failed = finished.outcome.violation.is_some() || gates.rejects(result.status());
-    let allowance = (has_failed && gates.allows_bugs()).then(|| Allowance::of(plan, gates));
-    allowance::grant(allowance.as_ref().map_or(&[], Allowance::bugs), result);
-    let is_allowed = matches!(allowance, Some(Allowance::Granted(_)));
-    (if has_failed && !is_allowed { Exit::Broken } else { Exit::Clean }, allowance)
+    let allowance = allowance::enforce(plan, finished, result, gates);
+    (Exit::of(result), allowance)
 }
 
 /// Repeats a failed run with guests, and describes the difference if there is one.

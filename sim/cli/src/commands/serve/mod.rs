@@ -74,12 +74,11 @@ pub(crate) fn serve(args: &ServeArgs, options: &SessionOptions, invocation: &Inv
         return fixture.finish(args, recording);
     }
     let verdict = replay(recording, args.seed, gates, &invocation.policy)?;
-    let exit = match (verdict.report.result.status(), status) {
+    let exit = match status {
         // Ctrl-C is the normal end of a session without a command.
-        (_, Some(_)) if was_interrupted => Exit::Interrupted,
-        (verdict, _) if gates.rejects(verdict) => Exit::Broken,
-        (_, Some(status)) if !status.success() => Exit::Broken,
-        _ => Exit::Clean,
+        Some(_) if was_interrupted => Exit::Interrupted,
+        Some(status) if !status.success() => Exit::Broken,
+        _ => Exit::of(&verdict.report.result),
     };
     report(args, &verdict, status, exit)
 }

@@ -160,7 +160,8 @@ impl ShrinkInput {
     /// Returns the violation to preserve, or the reason why `outcome` lacks it.
     pub(super) fn violation<'a>(&self, outcome: &'a Outcome) -> Result<&'a RecordedViolation, String> {
         let recorded = self.file.as_ref().and_then(|file| file.record.outcome.violation.as_ref());
-        let recorded = recorded.filter(|it| !is_gate(&it.law) || self.gates.flags() == [it.law.as_str()]);
+        let recorded =
+            recorded.filter(|violation| !is_gate(&violation.law) || gate::named(&violation.law) == Ok(self.gates));
         // The command line may have replaced the limit that the recorded run missed.
         let recorded = recorded.filter(|it| it.law != OUTSIDE_GATE || !self.has_outside_gate);
         let has_gate = self.gates.is_any() || self.has_outside_gate;
@@ -179,8 +180,8 @@ impl ShrinkInput {
             }
             None if has_gate => format!("{}: nothing to shrink: {found}", self.what),
             None => format!(
-                "{}: nothing to shrink: {found}\nTo shrink its impact, pass a gate such as --fail-on split-brain or \
-                 --max-lost 0.",
+                "{}: nothing to shrink: {found}\nTo shrink its impact, pass a gate such as --deny split-brain or \
+                 --max-outage 30s.",
                 self.what
             ),
         })

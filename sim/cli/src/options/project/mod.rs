@@ -12,9 +12,10 @@ use std::path::{Path, PathBuf};
 
 use clap::parser::ValueSource;
 use clap::{Arg, Command};
-use faultline_audit::policy::{KNOWN_BUGS, Policy, STRANDED_LEADER, Scope};
+use faultline_audit::policy::{Policy, STRANDED_LEADER, Scope};
 use faultline_audit_core::failure::HOST_LOST;
 use faultline_import::PROJECT_FILE;
+use faultline_report::result::gates::KNOWN_BUGS;
 use faultline_report::text::command::{command, quoted};
 use faultline_scenario::yaml::{self, Fields, Item, scalar};
 
@@ -280,9 +281,6 @@ impl Project {
         if command == "fuzz" {
             let is_of_hosts = !self.survive.is_empty() && self.survive.iter().all(|it| OF_HOSTS.contains(&it.as_str()));
             all.push(setting("fault-budget", if is_of_hosts { "one-host" } else { "one-site" }));
-            if !self.limits.iter().any(|(name, _)| name == "max-lost") {
-                all.push(setting("max-lost", "0"));
-            }
         }
         all.extend(self.limits);
         all

@@ -52,7 +52,7 @@ pub(super) fn effects(scenario: &Scenario, finished: &Finished, impact: &Impact,
         // Readers are late during most write outages, and need a little longer to resume.
         let leads = match effect.status {
             Status::Pass => rank > writes.max(impact.longest_metadata_stall()) * 2 && impact.failed_rebalances == 0,
-            Status::Degraded | Status::Fail => rank * 4 > writes * 5,
+            _ => rank * 4 > writes * 5,
         };
         let place = if leads { &mut ranked.before_writes } else { &mut ranked.after_writes };
         place.push(effect);

@@ -38,7 +38,7 @@ use crate::result::marks::{self, Mark};
 use crate::result::stated::StatedLimit;
 use crate::result::{
     CRASH_LOOP, ENDLESS_READ_OUTAGE, ENDLESS_WRITE_OUTAGE, Finding, Kind, LOST_COPIES, LOST_EVERYWHERE, RunResult,
-    UNSAFE_STOP, causes, failed_symptom, failure, open_outages,
+    UNSAFE_STOP, causes, decisive, failed_symptom, failure, open_outages,
 };
 
 /// The findings that the sentence on lost records states.
@@ -179,7 +179,9 @@ impl<'a> Summary<'a> {
         rows(&mut out, "Stalls", self.stalls.iter().cloned());
 
         let allowed = result.allowed_bugs().iter().map(|bug| format!("Known bug {}.", bug.text()));
-        rows(&mut out, "Allowed", allowed);
+        rows(&mut out, "Allowed", allowed.chain(accepted(result)));
+        let undecided = result.findings().iter().filter(|finding| finding.status == Status::CannotJudge);
+        rows(&mut out, "To settle", undecided.filter_map(|finding| decisive::remedy(finding.kind)));
 
         // The missed limits are above, with their figures.
         let met = StatedLimit::all(result)
@@ -201,7 +203,7 @@ impl<'a> Summary<'a> {
                     sentences.push(self.sentence(&marks::shown(result).take(Mark::NoRecovery).before(&text)));
                 }
                 (Some(_), _) if index == 0 && finding.kind == Kind::Invariant => {}
-                (None, _) if index == 0 && covered.iter().any(|kind| is_check(*kind)) => {}
+                (None, _) if index == 0 && covered.iter().any(|kind| kind.is_check()) => {}
                 _ => sentences.push(self.sentence(&finding.text)),
             }
         }
@@ -485,7 +487,11 @@ impl<'a> Summary<'a> {
             matches!(first.kind, Kind::WriteOutage | Kind::FailedSends | Kind::BlockedSends | UNSAFE_STOP)
                 || causes::yields_to_writes(first)
                 || first.kind == Kind::SlowWrites && result.impact.failed_sends() > 0;
-        if is_about_writes && let Some(writes) = writes(self, result) {
+        if is_about_writes && let Some(mut writes) = writes(self, result) {
+            if first.kind == UNSAFE_STOP {
+                writes.clause = format!("{} and {}", first.text, writes.clause);
+                writes.covers.push(UNSAFE_STOP);
+            }
             return writes;
         }
 
@@ -536,7 +542,7 @@ impl<'a> Summary<'a> {
             return None;
         }
         // The cause of another symptom would be a guess. A failed check has no symptom of its own.
-        if lead.symptom.is_none() && !is_check(lead.covers[0]) {
+        if lead.symptom.is_none() && !lead.covers[0].is_check() {
             return None;
         }
 
@@ -619,11 +625,21 @@ impl<'a> Summary<'a> {
 
 fn fails(finding: &Finding) -> bool {
     // An allowed bug lowers the status of such a finding.
-    finding.status != Status::Pass && is_check(finding.kind)
+    finding.status != Status::Pass && finding.kind.is_check()
 }
 
-fn is_check(kind: Kind) -> bool {
-    Finding::new(kind, "").status == Status::Fail
+/// Names the findings that would have decided the status, had the command or the scenario not accepted them.
+fn accepted(result: &RunResult) -> Vec<String> {
+    let abandoned = marks::of_abandoned_cluster(result);
+    let mut sentences = Vec::new();
+    for id in result.decisive_findings().ids() {
+        if result.gates().accepted.has(id) {
+            sentences.push(format!("The command accepts {id}."));
+        } else if result.excused.has(id) && abandoned.iter().all(|mark| mark.kind().id() != id) {
+            sentences.push(format!("The scenario's expectations accept {id}."));
+        }
+    }
+    sentences
 }
 
 fn has(result: &RunResult, kind: Kind) -> bool {

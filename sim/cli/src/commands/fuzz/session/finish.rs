@@ -276,5 +276,5 @@ fn exit(report: &Report<'_>) -> Result<Exit, Failure> {
     if summary.panics > 0 || summary.groups.iter().any(|group| group.law == NOT_REPRODUCIBLE) {
         return Ok(Exit::Internal);
     }
-    Ok(if summary.failures > 0 || report.impacts.is_undecided() { Exit::Broken } else { Exit::Clean })
+    Ok(if summary.failures > 0 { Exit::Broken } else { report.impacts.status().into() })
 }
