@@ -60,7 +60,7 @@ impl DecisiveFindings {
     }
 
     /// Returns whether the set is empty.
-    pub const fn is_empty(&self) -> bool {
+    pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 

@@ -24,7 +24,7 @@ pub struct Expect {
     /// Number of acknowledged records that may be lost.
     pub permitted_losses: Option<u64>,
     /// The findings that the scenario's own faults are meant to cause, and that therefore do not fail its runs.
-    #[serde(default, skip_serializing_if = "DecisiveFindings::is_empty")]
+    #[serde(default)]
     pub accept: DecisiveFindings,
     /// Invariants that are expected to be violated, without duplicates. Their violations count as allowed, and the run
     /// continues.

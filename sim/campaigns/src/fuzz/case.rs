@@ -80,6 +80,36 @@ pub struct Failure {
     pub replay: Option<String>,
 }
 
+/// The lasting harm of a case whose impact on clients was not measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Damage {
+    /// Acknowledged records that were lost.
+    pub lost_records: u64,
+    /// Whether the cluster did not recover although it had the time.
+    pub never_recovered: bool,
+}
+
+/// The figures that a runner has taken of a case.
+#[derive(Clone, Debug)]
+pub enum Measurement {
+    /// None.
+    Nothing,
+    /// Only its lasting harm.
+    Counted(Damage),
+    /// Its impact on clients.
+    Impact(Box<Scorecard>),
+}
+
+impl Measurement {
+    /// Returns the impact on clients, if it was measured.
+    pub fn impact(self) -> Option<Scorecard> {
+        match self {
+            Self::Impact(card) => Some(*card),
+            Self::Nothing | Self::Counted(_) => None,
+        }
+    }
+}
+
 /// Runs cases. Campaigns use [`Forks`]; tests substitute other runners.
 pub trait Runner: Sync {
     /// A configuration that has been warmed up.
@@ -117,9 +147,10 @@ pub trait Runner: Sync {
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
-    ) -> (Finished, Option<Scorecard>) {
+    ) -> (Finished, Measurement) {
         let (finished, metrics) = self.run_measured(warmed_up, case, watcher, on_checkpoint);
-        (finished, metrics.map(|metrics| Scorecard { more: MoreMetrics::implied_by(&metrics), metrics }))
+        let card = metrics.map(|metrics| Box::new(Scorecard { more: MoreMetrics::implied_by(&metrics), metrics }));
+        (finished, card.map_or(Measurement::Nothing, Measurement::Impact))
     }
 
     /// Returns the gates under which failed cases are recorded and triaged.
@@ -211,7 +242,7 @@ pub(super) fn run_scored<R: Runner>(
 pub(super) fn score(
     number: u64,
     case: &Case,
-    finished: Result<(Finished, Option<Scorecard>), Panicked>,
+    finished: Result<(Finished, Measurement), Panicked>,
     checkpoints: Vec<Checkpoint>,
     gates: Option<&Gates>,
 ) -> (Box<ScoredCase>, Option<Box<Record>>) {
@@ -231,7 +262,7 @@ pub(super) fn score(
         faults: case.schedule.faults.len(),
         replay: None,
     });
-    if let (Some(gates), Ok((_, Some(card)))) = (gates, &finished) {
+    if let (Some(gates), Ok((_, Measurement::Impact(card)))) = (gates, &finished) {
         gates.record(&mut outcome, &card.metrics, &card.more);
     }
 
@@ -255,7 +286,11 @@ pub(super) fn score(
         });
     }
 
-    let (metrics, more) = finished.ok().and_then(|(_, card)| card).map(|it| (Box::new(it.metrics), it.more)).unzip();
+    let (metrics, more, counted) = match finished {
+        Ok((_, Measurement::Impact(card))) => (Some(Box::new(card.metrics)), card.more, None),
+        Ok((_, Measurement::Counted(damage))) => (None, MoreMetrics::default(), Some(damage)),
+        Ok((_, Measurement::Nothing)) | Err(_) => (None, MoreMetrics::default(), None),
+    };
     let result = CaseResult {
         seed: number,
         fingerprint: outcome.fingerprint,
@@ -275,5 +310,5 @@ pub(super) fn score(
             outcome,
         })
     });
-    (Box::new(ScoredCase { result, more: more.unwrap_or_default(), triage: None, allowed: None }), record)
+    (Box::new(ScoredCase { result, more, counted, triage: None, allowed: None }), record)
 }

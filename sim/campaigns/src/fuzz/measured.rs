@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use faultline_analysis::checks::losses::Losses;
 use faultline_analysis::impact::{Recorder, describe_faults, stop_diagnosing};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::Tee;
 use faultline_record::record::Checkpoint;
 use faultline_report::result::RunResult;
 use faultline_report::result::answer::{Metrics, NamedCause};
-use faultline_report::result::scorecard::Scorecard;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::swarm::Case;
@@ -19,28 +19,29 @@ use faultline_types::time::Instant;
 use faultline_types::waits::Inspector;
 use serde::Serialize;
 
-use super::case::Runner;
+use super::case::{Damage, Measurement, Runner};
 
-/// Adds [`Metrics`] to the results of another runner.
+/// Adds a [`Measurement`] to the results of another runner.
 #[derive(Clone, Copy, Debug)]
 pub struct Measured<R> {
     /// The runner.
     pub inner: R,
-    /// Whether the metrics include causes. Following each stalled request is a third of a run's cost.
+    /// Whether to measure the impact on clients with its causes. Otherwise only losses and recovery are
+    /// counted, which is much faster.
     pub diagnoses: bool,
 }
 
 impl<R: Runner> Runner for Measured<R> {
-    /// The inner runner's warmed-up configuration, with a recorder that has observed the warm-up.
-    type World = (R::World, Recorder);
+    /// The inner runner's warmed-up configuration, with a meter that has observed the warm-up.
+    type World = (R::World, Meter);
 
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World {
-        let mut recorder = new_recorder(scenario, self.diagnoses);
+        let mut meter = Meter::new(scenario, self.diagnoses);
         let warmed_up = self.inner.start_up(scenario, seed, &mut |seen: &Observed| {
-            recorder.observe(seen);
+            meter.observe(seen);
             watcher.observe(seen);
         });
-        (warmed_up, recorder)
+        (warmed_up, meter)
     }
 
     fn run(
@@ -60,40 +61,72 @@ impl<R: Runner> Runner for Measured<R> {
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> (Finished, Option<Metrics>) {
-        let (finished, card) = self.run_scored(warmed_up, case, watcher, on_checkpoint);
-        (finished, card.map(|card| card.metrics))
+        let (finished, measurement) = self.run_scored(warmed_up, case, watcher, on_checkpoint);
+        (finished, measurement.impact().map(|card| card.metrics))
     }
 
     fn run_scored(
         &self,
-        (warmed_up, recorder): &Self::World,
+        (warmed_up, meter): &Self::World,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
-    ) -> (Finished, Option<Scorecard>) {
-        let diagnoses = self.diagnoses;
-        let mut resumed = Resumed { recorder: recorder.clone(), scenario: &case.scenario, diagnoses, is_first: true };
+    ) -> (Finished, Measurement) {
+        let mut resumed =
+            Resumed { meter: meter.clone(), scenario: &case.scenario, diagnoses: self.diagnoses, is_first: true };
         let finished = self.inner.run(warmed_up, case, &mut Tee(&mut resumed, watcher), on_checkpoint);
-        describe_faults(&mut resumed.recorder, &case.schedule);
-        let mut card = RunResult::new(&case.scenario, &finished, resumed.recorder).scorecard();
-        if !diagnoses {
-            card.metrics.causes.clear();
+
+        let measurement = match resumed.meter {
+            Meter::Losses(losses) => {
+                let never_recovered = finished.judgement.recovery.is_none() && !finished.judgement.ended_early;
+                Measurement::Counted(Damage { lost_records: losses.count(), never_recovered })
+            }
+            Meter::Impact(mut recorder) => {
+                describe_faults(&mut recorder, &case.schedule);
+                let mut card = RunResult::new(&case.scenario, &finished, *recorder).scorecard();
+                if !self.diagnoses {
+                    card.metrics.causes.clear();
+                }
+                Measurement::Impact(Box::new(card))
+            }
+        };
+        (finished, measurement)
+    }
+}
+
+/// The observer that takes the figures of a run.
+#[derive(Clone, Debug)]
+pub enum Meter {
+    /// Counts only the lost records.
+    Losses(Box<Losses>),
+    /// Measures the impact on clients.
+    Impact(Box<Recorder>),
+}
+
+impl Meter {
+    fn new(scenario: &Scenario, diagnoses: bool) -> Self {
+        // Only a recorder follows records through mirrors, and knows which cluster a failover has abandoned.
+        if !diagnoses && scenario.others.is_empty() {
+            return Self::Losses(Box::default());
         }
-        (finished, Some(card))
+        let mut recorder = Box::new(Recorder::new(scenario));
+        if !diagnoses {
+            stop_diagnosing(&mut recorder);
+        }
+        Self::Impact(recorder)
+    }
+
+    fn observe(&mut self, seen: &Observed) {
+        match self {
+            Self::Losses(losses) => _ = losses.observe(seen),
+            Self::Impact(recorder) => recorder.observe(seen),
+        }
     }
 }
 
-fn new_recorder(scenario: &Scenario, diagnoses: bool) -> Recorder {
-    let mut recorder = Recorder::new(scenario);
-    if !diagnoses {
-        stop_diagnosing(&mut recorder);
-    }
-    recorder
-}
-
-/// A recorder that has observed the warm-up.
+/// A meter that has observed the warm-up.
 struct Resumed<'a> {
-    recorder: Recorder,
+    meter: Meter,
     scenario: &'a Scenario,
     diagnoses: bool,
     is_first: bool,
@@ -101,15 +134,21 @@ struct Resumed<'a> {
 
 impl Observer for Resumed<'_> {
     fn observe(&mut self, seen: &Observed) {
-        // If the warm-up failed, the case runs again from the start, so the recorder must start afresh too.
-        if std::mem::take(&mut self.is_first) && seen.at < Instant::ZERO + self.scenario.phases.warm_up {
-            self.recorder = new_recorder(self.scenario, self.diagnoses);
+        // If the warm-up failed, the case runs again from the start, so the meter must start afresh too.
+        if self.is_first {
+            self.is_first = false;
+            if seen.at < Instant::ZERO + self.scenario.phases.warm_up {
+                self.meter = Meter::new(self.scenario, self.diagnoses);
+            }
         }
-        self.recorder.observe(seen);
+        self.meter.observe(seen);
     }
 
     fn inspector(&mut self) -> Option<&mut dyn Inspector> {
-        if self.diagnoses { Some(&mut self.recorder) } else { None }
+        match &mut self.meter {
+            Meter::Impact(recorder) if self.diagnoses => Some(&mut **recorder),
+            _ => None,
+        }
     }
 }
 

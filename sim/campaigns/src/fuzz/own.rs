@@ -20,9 +20,8 @@ use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
-use super::case::{self, Forks, Runner, StartedUp};
+use super::case::{self, Forks, Measurement, Runner, StartedUp};
 use super::incidents::{Incidents, case_of};
-use super::measured::Measured;
 use super::scored::ScoredCase;
 use super::stranded::strands_a_leader;
 
@@ -191,7 +190,7 @@ impl<'a> Cases<'a> {
             });
             describe_faults(&mut recorder, &incidents.case.schedule);
             let card = RunResult::new(&incidents.case.scenario, &finished, recorder).scorecard();
-            (finished, Some(card))
+            (finished, Measurement::Impact(Box::new(card)))
         });
         let (mut result, record) = case::score(seed, &incidents.case, finished, checkpoints, Some(gates));
         if !diagnoses {
@@ -204,8 +203,10 @@ impl<'a> Cases<'a> {
     }
 
     fn warm_up(&mut self, seed: u64) -> &(StartedUp, Recorder) {
-        let runner = Measured { inner: Forks, diagnoses: true };
-        self.warmed_up.get_or_insert_with(|| runner.start_up(&self.configuration, seed, &mut |_: &Observed| {}))
+        self.warmed_up.get_or_insert_with(|| {
+            let mut recorder = Recorder::new(&self.configuration);
+            (Forks.start_up(&self.configuration, seed, &mut |seen: &Observed| recorder.observe(seen)), recorder)
+        })
     }
 
     /// Returns the shortest fault phase. Under a light load, it ends with the last fault.

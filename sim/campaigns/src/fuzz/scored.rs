@@ -8,14 +8,14 @@ use faultline_report::rerun::allowance::{self, Allowance, KnownBug};
 use faultline_report::result::answer::NamedCause;
 use faultline_report::result::gates::{Gates, is_gate};
 use faultline_report::result::limits::FAIL_ON_DEGRADED;
-use faultline_report::result::marks::{attach, evidence, printed_headline};
+use faultline_report::result::marks::{Mark, attach, evidence, printed, printed_headline};
 use faultline_report::result::scorecard::MoreMetrics;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::baseline::verdict;
 use super::campaign::CampaignEvent;
-use super::case::{CaseResult, Failure};
+use super::case::{CaseResult, Damage, Failure};
 use super::triage::{self, Triage};
 
 /// A line of `results.jsonl`. The newer metrics are stored in `metrics` too, where earlier builds ignore them.
@@ -26,6 +26,8 @@ pub struct ScoredCase {
     pub result: CaseResult,
     /// The newer metrics; empty if the impact was not measured.
     pub more: MoreMetrics,
+    /// Its lasting harm, if that was counted in place of the impact.
+    pub counted: Option<Damage>,
     /// The findings on its failure.
     pub triage: Option<Triage>,
     /// The failure, if [`Self::enforce`] has found that it comes from allowed bugs, or that a baseline excuses it. It is
@@ -84,6 +86,14 @@ impl ScoredCase {
     /// Returns whether the case has failed under the enforced gates, and must run again for its triage.
     pub fn lacks_triage(&self, gates: &Gates) -> bool {
         self.triage.is_none() && self.failure.as_ref().is_some_and(|failure| triage::is_needed(&failure.law, gates))
+    }
+
+    /// Returns its lasting harm, as reports count it; `None` if an earlier build did not look for any.
+    pub fn damage(&self) -> Option<Damage> {
+        let Some(metrics) = &self.metrics else { return self.counted };
+        let marks = printed(&self.more.marks);
+        let lost_records = if marks.has(Mark::DataLoss) { metrics.lost_records } else { 0 };
+        Some(Damage { lost_records, never_recovered: marks.has(Mark::NoRecovery) })
     }
 
     /// Returns the failure, whether or not it is allowed.
@@ -184,7 +194,7 @@ pub(super) fn describe_final_count(id: &str, message: &str) -> Option<String> {
 impl From<CaseResult> for ScoredCase {
     fn from(result: CaseResult) -> Self {
         let more = result.metrics.as_deref().map(MoreMetrics::implied_by).unwrap_or_default();
-        Self { result, more, triage: None, allowed: None }
+        Self { result, more, counted: None, triage: None, allowed: None }
     }
 }
 
@@ -193,6 +203,9 @@ impl From<ScoredCase> for Value {
         let mut line = json!(case.result);
         if let Some(metrics) = line.get_mut("metrics").filter(|_| case.more.read_outage_ns.is_some()) {
             case.more.add_to(metrics);
+        }
+        if let Some(counted) = case.counted {
+            line["counted"] = json!(counted);
         }
         if let Some(triage) = case.triage {
             line["triage"] = json!(triage);
@@ -214,7 +227,12 @@ impl TryFrom<Value> for ScoredCase {
         if let Some(evidence) = Option::deserialize(&line["evidence"])? {
             attach(&mut more.marks, evidence);
         }
-        Ok(Self { more, triage: Option::deserialize(&line["triage"])?, ..case })
+        Ok(Self {
+            more,
+            counted: Option::deserialize(&line["counted"])?,
+            triage: Option::deserialize(&line["triage"])?,
+            ..case
+        })
     }
 }
 

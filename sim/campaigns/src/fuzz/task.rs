@@ -23,7 +23,7 @@ pub struct InvalidTask(pub String);
 pub struct Task {
     /// The whole campaign.
     pub spec: Spec,
-    /// Whether the metrics of each case include causes.
+    /// See [`Measured::diagnoses`].
     pub diagnoses: bool,
     /// The gates under which failed seeds are triaged.
     #[serde(default)]

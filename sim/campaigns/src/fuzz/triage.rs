@@ -11,7 +11,6 @@ use faultline_report::rerun::allowance::{self, Allowance};
 use faultline_report::result::answer::NamedCause;
 use faultline_report::result::failure;
 use faultline_report::result::gates::Gates;
-use faultline_report::result::scorecard::Scorecard;
 use faultline_run::guard::PANIC;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
@@ -19,7 +18,7 @@ use faultline_scenario::swarm::Case;
 use faultline_types::observation::Observed;
 use serde::{Deserialize, Serialize};
 
-use super::case::{Failure, Forks, NOT_REPRODUCIBLE, Runner, run_scored};
+use super::case::{Failure, Forks, Measurement, NOT_REPRODUCIBLE, Runner, run_scored};
 use super::measured::Measured;
 use super::scored::ScoredCase;
 
@@ -105,7 +104,7 @@ impl Triage {
 /// Makes a campaign record and triage the cases of another runner that fail under `gates`.
 #[derive(Clone, Copy, Debug)]
 pub struct Gated<R> {
-    /// The runner. It must measure the impact.
+    /// The runner. It must measure the impact if a gate is set.
     pub inner: R,
     /// The gates.
     pub gates: Gates,
@@ -134,7 +133,7 @@ impl<R: Runner> Runner for Gated<R> {
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
-    ) -> (Finished, Option<Scorecard>) {
+    ) -> (Finished, Measurement) {
         self.inner.run_scored(warmed_up, case, watcher, on_checkpoint)
     }
 

@@ -141,6 +141,9 @@ fn missed_gates(evidence: &Evidence<'_>, figures: &Scorecard, gates: &Gates) -> 
         all.extend(missed_lag(evidence.lags, maximum));
     }
 
+    // The user's own limits come first.
+    all.sort_by_key(|(gate, _)| DecisiveFindings::ALL.has(gate));
+
     if all.is_empty() && !evidence.has_faults && has(&[Kind::MissedFaults]) {
         let text = "the session ended before its first fault, so the limits were not tested";
         all.extend(gates.first_limit().map(|flag| (flag, text.to_owned())));
@@ -311,7 +314,7 @@ mod tests {
             let all = findings([kind]);
             let verdict = Verdict::of(&Evidence { has_faults: false, ..evidence(&all) }, &gates, &[]);
             assert_eq!(verdict.figures.status, Status::Fail, "{flag}");
-            assert_eq!(Vec::from_iter(verdict.missed.iter().map(|(flag, _)| *flag)), [flag]);
+            assert_eq!(verdict.missed[0].0, flag);
         }
     }
 }

@@ -57,7 +57,8 @@ impl<'a, R: Runner> Pairing<'a, R> {
         let case = Case { seeds, ..case.clone() };
         let mut sampler = Sampler::default();
         let run = || self.runner.run_scored(warmed_up, &case, &mut sampler, &mut |_| ControlFlow::Continue(()));
-        let (mut finished, card) = guard(run).ok()?;
+        let (mut finished, measurement) = guard(run).ok()?;
+        let card = measurement.impact();
         if let (Some(gates), Some(card)) = (self.runner.gates(), &card) {
             gates.record(&mut finished.outcome, &card.metrics, &card.more);
         }

@@ -14,7 +14,7 @@ use faultline_report::result::failure::is_limit;
 use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates, OUTSIDE_GATE, is_gate};
 use faultline_report::result::guest_metrics::{Field, GuestMetrics};
 use faultline_report::result::limits::FAIL_ON_DEGRADED;
-use faultline_report::result::marks::{Mark, Marks, outage_outside, printed};
+use faultline_report::result::marks::{Mark, Marks, outage_outside};
 use faultline_report::result::scorecard::{MoreMetrics, harm};
 use faultline_report::text::details::rows;
 use faultline_report::text::numbers::percent;
@@ -231,30 +231,28 @@ impl<'a> Impacts<'a> {
         if !self.covered.tests_guarantees || self.covered.is_of_service {
             return None;
         }
-        let passed = || self.results.values().filter(|result| result.finding().is_none());
-        let measured = Vec::from_iter(passed().filter_map(|result| Some((result.metrics.as_deref()?, &result.more))));
-        if measured.iter().any(|(run, _)| !run.has_cluster()) {
+        if self.measured().any(|(_, run)| !run.has_cluster()) {
             return None;
         }
+        let passed = || self.results.values().filter(|result| result.finding().is_none());
+        let counted = Vec::from_iter(passed().filter_map(ScoredCase::damage));
 
-        let marked = |mark| measured.iter().filter(move |(_, more)| printed(&more.marks).has(mark));
         let mut harms = Vec::new();
-        let lost: u64 = marked(Mark::DataLoss).map(|(run, _)| run.lost_records).sum();
-        if lost > 0 {
-            let runs = many(marked(Mark::DataLoss).count() as u64, self.one);
-            harms.push(format!("the loss of {} in {runs}", many(lost, "acknowledged record")));
+        if let runs @ 1.. = counted.iter().filter(|damage| damage.lost_records > 0).count() {
+            let lost = many(counted.iter().map(|damage| damage.lost_records).sum(), "acknowledged record");
+            harms.push(format!("the loss of {lost} in {}", many(runs as u64, self.one)));
         }
-        if let runs @ 1.. = marked(Mark::NoRecovery).count() {
+        if let runs @ 1.. = counted.iter().filter(|damage| damage.never_recovered).count() {
             harms.push(format!("no recovery in {}", many(runs as u64, self.one)));
         }
 
         let mut text = "The campaign tests only Kafka's guarantees".to_owned();
         if !harms.is_empty() {
             text += &format!(", which permitted {}", harms.join(", and "));
-        } else if !measured.is_empty() {
+        } else if !counted.is_empty() {
             text += &format!(", and no {} that passed lost a record", self.one);
         }
-        if let runs @ 1.. = passed().count() - measured.len() {
+        if let runs @ 1.. = passed().count() - counted.len() {
             text += &format!("; an earlier version did not count the losses of {}", many(runs as u64, self.one));
         }
         Some(text + ".")

@@ -395,6 +395,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         })
         .collect();
 
+    let damage = || report.results.values().filter_map(ScoredCase::damage);
     let as_written = spec.configuration == Configuration::AsWritten;
     let is_varied = spec.configuration == Configuration::Varied;
     let mut value = json!({
@@ -417,6 +418,10 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         "warnings": warnings,
         "status": impacts.status(),
         "impact": impacts.json(),
+        "tests_guarantees": spec.tests_guarantees(),
+        "lost_records": damage().map(|damage| damage.lost_records).sum::<u64>(),
+        "data_loss": damage().filter(|damage| damage.lost_records > 0).count(),
+        "no_recovery": damage().filter(|damage| damage.never_recovered).count(),
         "not_simulated": not_simulated,
         "undecided": report.impacts.is_undecided(),
         "unread": report.impacts.unread,
