@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{BrokerId, HostId, TopicPartition};
+use crate::id::{BrokerId, ClusterId, HostId, TopicPartition};
 use crate::kafka::protocol::{Request, Response};
 use crate::kafka::transaction::messages::TxnRequest;
 use crate::process::CloseReason;
@@ -89,6 +89,9 @@ pub struct Applications {
     pub missed_faults: u32,
     /// The times at which records waited inside clients. They affect the verdict, but not the run.
     pub backlogs: Vec<Backlog>,
+    /// The times at which clients tried to connect in vain. They affect the verdict, but not the run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lockouts: Vec<Lockout>,
     /// The actions, in time order. A long session compresses its Produce, Fetch and OffsetCommit requests into
     /// [`Request::Annotation`] entries, which belong to no client.
     pub journal: Vec<(Instant, Action)>,
@@ -106,6 +109,27 @@ pub struct Backlog {
     pub from: Instant,
     /// When the last record was sent.
     pub until: Instant,
+}
+
+/// A time in which a client had no working connection, and no broker answered its attempts to open one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lockout {
+    /// The client's index in [`Applications::clients`]; `None` if none of its requests entered the simulation.
+    pub client: Option<u16>,
+    /// The client's name, or its site if it never sent a `client.id`.
+    pub name: String,
+    /// The cluster that it tried to reach.
+    pub cluster: ClusterId,
+    /// The time of the first attempt that the gateway saw.
+    pub from: Instant,
+    /// The time of the first response, or without one of the last attempt.
+    pub until: Instant,
+    /// Whether a broker answered in the end.
+    pub has_connected: bool,
+    /// Whether a fault had ended its connections. Otherwise the client was starting.
+    pub is_reconnecting: bool,
+    /// The only broker that it tried although it could have reached another.
+    pub only_broker: Option<BrokerId>,
 }
 
 impl Applications {

@@ -27,6 +27,8 @@ impl Review {
 /// The kind of a [`Finding`], the most severe first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FindingKind {
+    /// A starting client tried to connect in vain, and no later request shows what it waited for.
+    UnmeasuredClient,
     /// The host of a client lost power, and no other client took over its work.
     ClientDown,
     /// A steady producer stopped during a fault, and did not resume once it could.
@@ -43,6 +45,8 @@ pub enum FindingKind {
     NoCommits,
     /// A starting client waited for one broker although it could reach others.
     SingleBootstrap,
+    /// A starting client reached no broker for a while. That time counts as a stall.
+    FailedConnections,
     /// A producer sent records again that were already in the log.
     Duplicates,
     /// A client exited with writes in flight, and another instance continued.
@@ -53,6 +57,8 @@ impl FindingKind {
     /// Returns the `kind` in JSON, which is also the id of the finding's effect.
     pub const fn word(self) -> &'static str {
         match self {
+            Self::UnmeasuredClient => "unmeasured-client",
+            Self::FailedConnections => "failed-connections",
             Self::ClientDown => "client-down",
             Self::SilentProducer => "silent-producer",
             Self::StoppedConsumer => "stopped-consumer",
@@ -75,7 +81,9 @@ impl FindingKind {
             Self::ExpiredRecords => (CauseId::DeliveryTimeout, Symptom::FailedSends),
             Self::SkippedStart => (CauseId::OffsetReset, Symptom::SkippedRecords),
             Self::NoCommits => (CauseId::ApplicationMistake, Symptom::Duplicates),
-            Self::SingleBootstrap => (CauseId::NoMetadata, Symptom::WriteOutage),
+            Self::UnmeasuredClient | Self::SingleBootstrap | Self::FailedConnections => {
+                (CauseId::NoMetadata, Symptom::WriteOutage)
+            }
             Self::Duplicates => (CauseId::NoIdempotence, Symptom::Duplicates),
             Self::InterruptedWrites => (CauseId::ClientDown, Symptom::FailedSends),
         }

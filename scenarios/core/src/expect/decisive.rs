@@ -11,7 +11,7 @@ pub struct DecisiveFindings(u32);
 
 impl DecisiveFindings {
     /// The ids, the gravest first: losses, harm that does not heal, and runs that did not test what they were to.
-    pub const IDS: [&str; 17] = [
+    pub const IDS: [&str; 18] = [
         "lost-records",
         "early-deletion",
         "skipped-records",
@@ -25,6 +25,7 @@ impl DecisiveFindings {
         "stalled-consumer",
         "untested-faults",
         "no-clients",
+        "unmeasured-client",
         "missed-faults",
         "unobserved-logs",
         "unobserved-controllers",

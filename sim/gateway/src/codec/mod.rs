@@ -437,6 +437,11 @@ impl Codec {
         }
     }
 
+    /// Iterates over the ids of the cluster's brokers.
+    pub(crate) fn broker_ids(&self) -> impl Iterator<Item = BrokerId> {
+        self.brokers.keys().copied()
+    }
+
     /// Returns the notes, oldest first.
     pub fn notes(&self) -> &[String] {
         &self.notes

@@ -10,6 +10,8 @@ use socket2::{Domain, SockRef, Socket, Type};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
+use super::ignored::Fillers;
+
 const BACKLOG: i32 = 1_024;
 /// Pause after an error, such as too many open files.
 const RETRY: Duration = Duration::from_millis(100);
@@ -41,6 +43,7 @@ pub(super) fn listen(address: SocketAddr) -> io::Result<std::net::TcpListener> {
 pub(super) async fn run(
     listener: std::net::TcpListener,
     mut state: watch::Receiver<Reachability>,
+    fillers: Fillers,
     accepted: impl Fn(io::Result<TcpStream>),
 ) -> io::Result<()> {
     let address = listener.local_addr()?;
@@ -50,7 +53,7 @@ pub(super) async fn run(
         tokio::select! {
             biased;
             changed = state.changed() => if changed.is_err() { return Ok(()) },
-            Err(error) = hold(&mut listener, address, wanted, &accepted) => {
+            Err(error) = hold(&mut listener, address, wanted, &fillers, &accepted) => {
                 accepted(Err(error));
                 tokio::time::sleep(RETRY).await;
             }
@@ -63,6 +66,7 @@ async fn hold(
     listener: &mut Option<TcpListener>,
     address: SocketAddr,
     state: Reachability,
+    fillers: &Fillers,
     accepted: &impl Fn(io::Result<TcpStream>),
 ) -> io::Result<()> {
     if state == Reachability::Refused {
@@ -75,7 +79,7 @@ async fn hold(
     if state == Reachability::Silent {
         // Linux drops a SYN while the accept queue is full. Unlike a packet filter, that needs no privilege.
         SockRef::from(&*listener).listen(0)?;
-        let _fillers = (0..FILLERS).map(|_| filler(address)).collect::<io::Result<Vec<_>>>()?;
+        let _fillers = (0..FILLERS).map(|_| filler(address, fillers)).collect::<io::Result<Vec<_>>>()?;
         return std::future::pending().await;
     }
     SockRef::from(&*listener).listen(BACKLOG)?;
@@ -108,7 +112,7 @@ async fn refuse(
 }
 
 /// Starts a connection to the gateway's own port. It sends nothing, so it never reaches the simulation.
-fn filler(mut address: SocketAddr) -> io::Result<Socket> {
+fn filler(mut address: SocketAddr, fillers: &Fillers) -> io::Result<Socket> {
     match address.ip() {
         IpAddr::V4(Ipv4Addr::UNSPECIFIED) => address.set_ip(Ipv4Addr::LOCALHOST.into()),
         IpAddr::V6(Ipv6Addr::UNSPECIFIED) => address.set_ip(Ipv6Addr::LOCALHOST.into()),
@@ -119,6 +123,9 @@ fn filler(mut address: SocketAddr) -> io::Result<Socket> {
     // The expected result is EINPROGRESS. After any other, the port accepts connections and holds their bytes instead.
     if let Err(error) = socket.connect(&address.into()) {
         tracing::trace!(%address, %error, "filling the accept queue");
+    }
+    if let Some(local) = socket.local_addr()?.as_socket() {
+        fillers.add(local.port(), address.port());
     }
     Ok(socket)
 }

@@ -6,6 +6,7 @@ mod addresses;
 mod api;
 pub(crate) mod connection;
 mod handshake;
+mod ignored;
 mod listener;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +30,7 @@ use tokio::time::Instant;
 use self::addresses::Ports;
 pub use self::addresses::{Addresses, ClusterAddresses, SiteAddresses};
 use self::handshake::WrongProtocol;
+use self::ignored::Fillers;
 use crate::codec::Endpoints;
 use crate::security::Security;
 use crate::session::{Outgoing, Recording, Session};
@@ -37,6 +39,8 @@ use crate::timeline::Line;
 
 /// Interval at which [`Control::should_stop`] is polled.
 const POLL: Duration = Duration::from_millis(20);
+/// Interval at which the attempts to connect to silent ports are looked up.
+const IGNORED_ATTEMPTS: Duration = Duration::from_secs(1);
 /// Time for which the session continues after a stop, to read the last frames and send the last responses.
 const LINGER: Duration = Duration::from_millis(50);
 /// Maximum number of events that wait for the session, and that it handles before it writes responses.
@@ -165,13 +169,15 @@ impl Server {
         let Self { session, listeners, api, addresses, options: Options { seed, limits, security, .. } } = self;
         let (events, mut received) = mpsc::channel(QUEUE);
         let last_socket = Arc::new(AtomicU64::new(0));
+        let fillers = Fillers::default();
         let mut ports = Vec::new();
         for (site, broker, listener) in listeners {
+            let number = listener.local_addr()?.port();
             let (state, follower) = watch::channel(session.reachability(site, broker));
             let events = events.clone();
             let security = security.clone();
             let last_socket = Arc::clone(&last_socket);
-            tokio::spawn(listener::run(listener, follower, move |accepted| match accepted {
+            tokio::spawn(listener::run(listener, follower, fillers.clone(), move |accepted| match accepted {
                 Ok(stream) => {
                     let socket = Socket(last_socket.fetch_add(1, Ordering::Relaxed));
                     tokio::spawn(connection::run(stream, socket, site, broker, security.clone(), events.clone()));
@@ -179,7 +185,7 @@ impl Server {
                 // If the queue is full, the listener's next attempt reports the error.
                 Err(error) => drop(events.try_send(Event::ListenerFailed(error))),
             }));
-            ports.push((site, broker, state));
+            ports.push(Port { site, broker, number, state });
         }
         let addresses = serde_json::to_value(addresses)?;
         tokio::spawn(
@@ -198,6 +204,7 @@ impl Server {
         pump.drive(control);
         let mut batch = Vec::new();
         let mut next_poll = Instant::now();
+        let mut next_look_up = Instant::now();
         while pump.ends.is_none_or(|ends| Instant::now() < ends) {
             tokio::select! {
                 _ = received.recv_many(&mut batch, QUEUE) => {}
@@ -212,6 +219,10 @@ impl Server {
             }
             pump.drive(control);
             pump.flush();
+            if Instant::now() >= next_look_up {
+                next_look_up = Instant::now() + IGNORED_ATTEMPTS;
+                pump.count_ignored_attempts(&fillers);
+            }
             pump.session.take_lines().iter().for_each(|line| control.show(line));
             if Instant::now() >= next_poll {
                 next_poll = Instant::now() + POLL;
@@ -235,10 +246,18 @@ impl Server {
     }
 }
 
+/// The port through which one site reaches one broker.
+struct Port {
+    site: usize,
+    broker: BrokerId,
+    number: u16,
+    state: watch::Sender<Reachability>,
+}
+
 /// Moves events between the sockets and the session.
 struct Pump {
     session: Session,
-    ports: Vec<(usize, BrokerId, watch::Sender<Reachability>)>,
+    ports: Vec<Port>,
     connections: BTreeMap<Socket, mpsc::UnboundedSender<Outgoing>>,
     began: Option<Instant>,
     ends: Option<Instant>,
@@ -313,8 +332,24 @@ impl Pump {
         }
     }
 
+    fn count_ignored_attempts(&mut self, fillers: &Fillers) {
+        let silent = self.ports.iter().filter(|port| *port.state.borrow() == Reachability::Silent);
+        let watched = Vec::from_iter(silent.filter(|port| self.session.has_only_new_clients(port.site)));
+        if watched.is_empty() {
+            return;
+        }
+        match fillers.awaited_ports() {
+            Ok(awaited) => {
+                for port in watched.into_iter().filter(|port| awaited.contains(&port.number)) {
+                    self.session.on_ignored_attempt(port.site, port.broker);
+                }
+            }
+            Err(error) => self.session.note(format!("attempts to reach a silent broker were not counted: {error}")),
+        }
+    }
+
     fn flush(&mut self) {
-        for (site, broker, port) in &self.ports {
+        for Port { site, broker, state: port, .. } in &self.ports {
             let now = self.session.reachability(*site, *broker);
             port.send_if_modified(|state| std::mem::replace(state, now) != now);
         }

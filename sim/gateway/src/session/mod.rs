@@ -1,7 +1,7 @@
 //! A live run with its real connections, without I/O. The caller supplies frames and the time.
 
+mod lockouts;
 mod recording;
-mod refusals;
 mod responses;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -62,7 +62,7 @@ pub struct Session {
     /// The time of the latest frame, since the session began.
     last_frame: Option<Span>,
     rejections: Rejections,
-    refusals: refusals::Refusals,
+    lockouts: lockouts::Lockouts,
     /// The connections whose oldest response waits for a change of topics.
     delayed: BTreeSet<Socket>,
 }
@@ -103,7 +103,7 @@ impl Session {
             served.sites.iter().map(move |&(site, host)| Site { name: name(site), host, cluster, client_name: None })
         };
         let sites = scenario.cluster_ids().flat_map(sites).collect();
-        let (clients, connections, outgoing, rejections, refusals, delayed) = Default::default();
+        let (clients, connections, outgoing, rejections, lockouts, delayed) = Default::default();
         Self {
             live,
             watchers,
@@ -115,7 +115,7 @@ impl Session {
             origin: None,
             last_frame: None,
             rejections,
-            refusals,
+            lockouts,
             delayed,
         }
     }
@@ -200,7 +200,9 @@ impl Session {
     fn try_frame(&mut self, socket: Socket, frame: Bytes) -> Result<(), BadFrame> {
         if let Some(&Connection { site, broker, client: None, .. }) = self.connections.get(&socket) {
             let name = self.client_name(site, &Codec::client_id(&frame)?);
-            if self.refuse(socket, site, broker, &name) {
+            if self.on_attempt(socket, (site, Some(name.clone())), broker, &frame) {
+                self.remove(socket);
+                self.outgoing.push((socket, Outgoing::Reset));
                 return Ok(());
             }
             let client = self.client(site, name);
@@ -291,6 +293,7 @@ impl Session {
 
     /// Handles the end of a real connection.
     pub fn close(&mut self, socket: Socket) {
+        self.on_disconnection(socket, false);
         if let Some(client) = self.remove(socket) {
             self.live.submit(client, ClientInput::Close(socket), &mut self.watchers.observer());
         }
@@ -299,7 +302,6 @@ impl Session {
     /// Forgets a connection, and returns its client.
     fn remove(&mut self, socket: Socket) -> Option<u16> {
         let connection = self.connections.remove(&socket)?;
-        self.refusals.sockets.remove(&socket);
         self.watchers.tap.push(|| Tapped::Closed(socket));
         let codec = &mut self.watchers.of(self.sites[connection.site].cluster).codec;
         connection.calls.iter().for_each(|(call, _)| codec.abandon(call));

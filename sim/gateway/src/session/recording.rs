@@ -39,7 +39,8 @@ impl Session {
         let backlogs = self.watchers.all.iter().flat_map(|it| it.codec.backlogs()).collect();
         let mut run = self.live.recording(self.watchers.added_topics(), self.watchers.notes(), backlogs);
         if let Some(applications) = run.scenario.applications.as_mut().map(Arc::make_mut) {
-            let rejections = self.with_stranded_clients().into_all().into_iter().map(Annotation::Rejection);
+            applications.lockouts = self.lockouts();
+            let rejections = self.rejections.clone().into_all().into_iter().map(Annotation::Rejection);
             applications.journal.splice(..0, rejections.map(|it| (Instant::ZERO, it.into_action())));
         }
         Recording { run, clients: self.real_clients() }

@@ -23,9 +23,11 @@ impl Session {
                     let Some(connection) = self.connections.get_mut(&socket) else { continue };
                     self.watchers.tap.push(|| Tapped::Response { socket, response: split_details(response.clone()).0 });
                     connection.responses.push(response);
+                    self.on_contact(socket);
                     self.answer(socket);
                 }
                 ClientOutput::Closed(socket, reason) => {
+                    self.on_disconnection(socket, true);
                     self.remove(socket);
                     self.outgoing
                         .push((socket, if reason == CloseReason::Eof { Outgoing::Close } else { Outgoing::Reset }));

@@ -10,6 +10,7 @@ mod frames;
 mod generated;
 mod groups;
 mod journal;
+mod lockouts;
 mod producers;
 mod records;
 mod recovery;

@@ -1,12 +1,11 @@
-//! Requests that Kafka refuses although each of their values is valid, and attempts to reach a broker that is down.
+//! Requests that Kafka refuses although each of their values is valid.
 
 use kafka_protocol::ResponseError::{InvalidConfig, InvalidRequest};
 use kafka_protocol::messages::incremental_alter_configs_request::{AlterConfigsResource, AlterableConfig};
 use kafka_protocol::messages::*;
 
 use super::requests::{TOPIC, batch, create, produce};
-use super::{KRAFT, LONDON, Rig, text};
-use crate::session::Outgoing;
+use super::{KRAFT, LONDON, Rig};
 
 #[test]
 fn a_property_is_checked_against_the_current_configuration() {
@@ -43,23 +42,4 @@ fn a_response_has_the_append_time_that_the_log_has() {
     let time = rig.call(socket, 9, &produce(-1, batch(&["a"]))).responses[0].partition_responses[0].log_append_time_ms;
     let found = rig.call(socket, 7, &super::requests::list_offsets(0));
     assert_eq!(found.topics[0].partitions[0].timestamp, time);
-}
-
-#[test]
-fn a_client_that_tries_only_a_dead_broker_degrades_the_session_until_it_connects() {
-    let mut rig = Rig::new(KRAFT);
-    rig.kill("broker1");
-    for _ in 0..2 {
-        let socket = rig.connect(LONDON, 1);
-        rig.session.mark_refused(socket);
-        rig.send(socket, 3, &ApiVersionsRequest::default());
-        assert_eq!(rig.receive(socket), Some(Outgoing::Reset));
-        rig.sleep(3);
-    }
-    let printed = text(&rig.verdict());
-    assert!(printed.contains("2 connections of app@london rejected: broker 1 was down"), "{printed}");
-
-    let socket = rig.connect(LONDON, 2);
-    rig.call(socket, 3, &ApiVersionsRequest::default());
-    rig.finds(&[]);
 }

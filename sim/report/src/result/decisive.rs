@@ -83,8 +83,12 @@ pub(crate) fn remedy(kind: Kind) -> Option<String> {
         Kind::UntestedFaults => ("Aim the faults at a process, a link or a port that is in use", "--allow"),
         Kind::NoClients => ("Point a client at the session's bootstrap servers", "--allow"),
         Kind::MissedFaults => ("Keep the clients running until the last fault has begun", "--allow"),
+        Kind::UnmeasuredClient => {
+            ("Keep the client running until it has connected, and has written or read", "--allow")
+        }
         // The bridge takes no gates.
-        Kind::UnobservedLogs | Kind::UnobservedControllers | Kind::Unobservable => {
+        Kind::Unobservable => ("Check that on the models", "the scenario's `expect.accept`:"),
+        Kind::UnobservedLogs | Kind::UnobservedControllers => {
             ("Repeat the run with observers that reach every server", "the scenario's `expect.accept`:")
         }
         _ => return None,

@@ -113,7 +113,7 @@ kinds! {
     UnobservedControllers = "unobserved-controllers", CannotJudge, ANY;
     /// A run on real hosts did not show the replicas' logs. A gate on lost records fails.
     UnobservedLogs = "unobserved-logs", CannotJudge, ANY;
-    /// A run on real hosts did not show the subject of its recorded failure.
+    /// A run on real hosts or on whole Kafka did not show the subject of an expectation or of its recorded failure.
     Unobservable = "unobservable", CannotJudge, ANY;
     /// A session of `sim serve` ended before all its faults had begun.
     MissedFaults = "missed-faults", CannotJudge, ANY;
@@ -228,6 +228,10 @@ kinds! {
     NoCommits = "no-commits", Degraded, ANY;
     /// A real client depended on one bootstrap server.
     SingleBootstrap = "single-bootstrap", Degraded, ANY;
+    /// A starting real client reached no broker for a while. That time counts as an outage.
+    FailedConnections = "failed-connections", Pass, ANY;
+    /// A starting real client tried to connect in vain, and no later request shows what it waited for.
+    UnmeasuredClient = "unmeasured-client", CannotJudge, ANY;
     /// A real client exited with records in flight, and another instance continued.
     InterruptedWrites = "interrupted-writes", Degraded, ANY;
 

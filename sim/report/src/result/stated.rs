@@ -30,13 +30,19 @@ impl StatedLimit {
     /// Returns the limits of a run.
     pub fn all(result: &RunResult) -> Vec<Self> {
         let figures = result.scorecard();
-        let has_stopped = result.findings().iter().any(|finding| finding.kind == Kind::Stopped);
+        let has = |kind| result.findings().iter().any(|finding| finding.kind == kind);
+        let has_stopped = has(Kind::Stopped);
 
         let mut all = result.denied.clone();
         for gate in result.gates().flags() {
             let Some(measured) = measured(&gate, &figures, result) else { continue };
             let is_missed = result.missed_gates().iter().any(|(flag, _)| gate.starts_with(flag))
                 || gate == FAIL_ON_DEGRADED && warnings(result) > 0;
+            // The outage of a client that never connected is missing from both figures.
+            let is_of_outage = matches!(gate.split(' ').next(), Some("--max-outage" | "--max-read-outage"));
+            if is_of_outage && !is_missed && has(Kind::UnmeasuredClient) {
+                continue;
+            }
             let met = if has_stopped && !is_missed { None } else { Some(!is_missed) };
             all.push(Self { gate: as_typed(&gate).to_owned(), measured, met });
         }

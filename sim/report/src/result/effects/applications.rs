@@ -77,9 +77,11 @@ pub(crate) fn add_causes(review: &Review, effects: &[Finding], main: &mut Vec<Ca
     for finding in &review.findings {
         let mut cause = finding.cause.clone();
         label_advice(&mut cause);
-        if !finding.degrades {
+        // No request was in flight, so no other cause explains that stall.
+        let explains_stall = finding.kind == FindingKind::FailedConnections;
+        if !finding.degrades && !explains_stall {
             minor.push(cause);
-        } else if leads(finding) || effects[0].kind.id() == finding.kind.word() {
+        } else if explains_stall || leads(finding) || effects[0].kind.id() == finding.kind.word() {
             main.insert(place, cause);
             place += 1;
         } else {

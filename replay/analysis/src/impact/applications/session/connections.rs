@@ -10,9 +10,11 @@ use faultline_types::application::{Action, Applications, ClientInput, Socket};
 use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::ProcessId;
 use faultline_types::journal::Cursor;
+use faultline_types::kafka::protocol::Request;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
+use super::SAMPLE;
 use crate::impact::state::{Absence, State};
 
 /// Time within which an exiting process closes all its connections.
@@ -80,10 +82,19 @@ pub(super) struct Visit {
     pub(super) from: Instant,
     /// The broker of its first connection.
     pub(super) bootstrap: ProcessId,
-    /// The latest period before `from` in which that broker was out of reach and another one was not.
-    pub(super) bootstrap_outage: Option<(Instant, Instant)>,
+    /// The latest period before `from` in which that broker was out of reach.
+    pub(super) bootstrap_outage: Option<Outage>,
     /// The time at which it exited, or its host lost power.
     pub(super) until: Option<Instant>,
+}
+
+/// A period in which a broker was out of a client's reach.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Outage {
+    pub(super) from: Instant,
+    pub(super) until: Instant,
+    /// The time in it for which another broker was within reach.
+    pub(super) choice: Span,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -93,8 +104,10 @@ struct Client {
     /// The last time that it closed a working connection.
     closed: Option<Instant>,
     visits: Vec<Visit>,
-    /// The latest period in which each broker was out of reach and another one was not.
-    outages: ChunkedMap<ProcessId, (Instant, Instant)>,
+    /// The latest period in which each broker was out of reach.
+    outages: ChunkedMap<ProcessId, Outage>,
+    /// The time of its last admin request.
+    administered: Option<Instant>,
 }
 
 #[derive(Clone, Debug)]
@@ -124,6 +137,7 @@ impl Connections {
                     client.leave(at);
                 }
             }
+            ClientInput::Request(_, Request::Admin(_)) => client.administered = Some(at),
             ClientInput::Request(..) => {}
         }
     }
@@ -141,15 +155,21 @@ impl Connections {
             let has_power = state.absent.keys().all(|other| state.host(*other) != state.host(*id));
             let (away, near): (Vec<_>, Vec<_>) =
                 state.started_brokers().partition(|broker| barrier(*id, *broker, state).is_some());
-            for broker in away.into_iter().filter(|_| has_power && !near.is_empty()) {
-                let ongoing = client.outages.get(&broker).filter(|(_, until)| state.now - *until <= super::SAMPLE);
-                client.outages.insert(broker, (ongoing.map_or(state.now, |(from, _)| *from), state.now));
+            for broker in away.into_iter().filter(|_| has_power) {
+                let ongoing = client.outages.get(&broker).filter(|outage| state.now - outage.until <= SAMPLE);
+                let (from, before) = ongoing.map_or((state.now, Span::ZERO), |outage| (outage.from, outage.choice));
+                let choice = if near.is_empty() { before } else { before + SAMPLE };
+                client.outages.insert(broker, Outage { from, until: state.now, choice });
             }
         }
     }
 
     pub(super) fn visits(&self, client: ProcessId) -> &[Visit] {
         self.0.get(&client).map_or(&[], |it| &it.visits)
+    }
+
+    pub(super) fn has_administered_since(&self, client: ProcessId, since: Instant) -> bool {
+        self.0.get(&client).is_some_and(|client| client.administered >= Some(since))
     }
 
     /// Returns the first time from `since` on at which a client exited.

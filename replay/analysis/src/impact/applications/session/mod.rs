@@ -8,6 +8,7 @@ mod cadence;
 mod connections;
 mod consumers;
 mod failovers;
+mod lockouts;
 mod obstacles;
 mod position;
 mod producers;
@@ -174,7 +175,8 @@ impl Session {
     pub(super) fn read_stalls(&self, losses: &Losses, state: &State) -> (Vec<ReadStall>, Vec<TypedCause>) {
         let stalls = self.readers.stalls(self.cluster);
         let stalls = stalls.filter(|(stall, offset, _)| losses.value_at(stall.partition, *offset).is_some());
-        let (stalls, samples): (Vec<_>, Vec<_>) = stalls.map(|(stall, _, samples)| (stall, samples)).unzip();
+        let (mut stalls, samples): (Vec<_>, Vec<_>) = stalls.map(|(stall, _, samples)| (stall, samples)).unzip();
+        stalls.extend(self.locked_out_reads());
         (stalls, stall::causes(samples.into_iter(), Symptom::ConsumerDelay, state))
     }
 
@@ -182,6 +184,13 @@ impl Session {
     pub(super) fn review(&self, losses: &Losses, state: &State, review: &mut Review) {
         let first = review.findings.len();
         review.findings.extend(self.producer_findings(losses, state));
+        for finding in self.lockout_findings(state) {
+            // The timestamps of a producer's records may have shown the same.
+            let mut known = review.findings[first..].iter();
+            if !known.any(|other| (other.kind, &other.clients) == (finding.kind, &finding.clients)) {
+                review.findings.push(finding);
+            }
+        }
         self.review_consumers(losses, state, review);
         review.findings[first..].iter_mut().for_each(|finding| finding.cause.cluster = self.cluster);
     }

@@ -8,7 +8,7 @@ use faultline_types::time::{Instant, Span};
 use super::cadence::{Cadence, WINDOW};
 use super::connections::{AFTER_REFUSAL, AFTER_SILENCE};
 use super::stalls::DRAIN;
-use super::writes::{Flow, Gap, Spell};
+use super::writes::{Flow, Gap, RETRYING, Spell};
 use super::{SAMPLE, Session, hint, moment};
 use crate::checks::losses::Losses;
 use crate::impact::STALL;
@@ -237,6 +237,7 @@ impl Writer<'_> {
     fn bootstrap(&self) -> Option<Finding> {
         let flows = self.session.writes.of(self.client, self.topic);
         let waits = flows.flat_map(|flow| self.session.bootstrap_waits(self.client, flow));
+        let waits = waits.filter(|(visit, ..)| visit.bootstrap_outage.is_some_and(|outage| outage.choice >= RETRYING));
         let (visit, from, until) = waits.max_by_key(|(_, from, until)| *until - *from)?;
         let (name, broker) = (self.name(), self.state.name(visit.bootstrap));
         let text = format!("{name} did not connect for {}, until {broker} was back", about(until - from));

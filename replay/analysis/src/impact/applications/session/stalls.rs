@@ -9,7 +9,7 @@ use faultline_types::id::ProcessId;
 use faultline_types::time::{Instant, Span};
 
 use super::cadence::{Cadence, Rate, WINDOW};
-use super::connections::{AFTER_REFUSAL, Visit};
+use super::connections::{AFTER_REFUSAL, Outage, Visit};
 use super::writes::{Condition, Flow, Gap, Key, RETRYING, Spell};
 use super::{SAMPLE, Session};
 use crate::impact::diagnosis::Chain;
@@ -17,7 +17,7 @@ use crate::impact::stall::Samples;
 use crate::impact::{STALL, WriteStall};
 
 /// A producer that writes this soon after it could has been waiting all along.
-const PROMPT: Span = Span::from_secs(5);
+pub(super) const PROMPT: Span = Span::from_secs(5);
 /// Time in which a producer sends the records that it had queued.
 pub(super) const DRAIN: Span = Span::from_secs(2);
 
@@ -66,6 +66,7 @@ impl Session {
                 periods.extend(waits.map(|(from, until)| (from, until.min(limit))));
             }
             periods.extend(self.bootstrap_waits(key.0, flow).map(|(_, from, until)| (from, until)));
+            periods.extend(self.locked_out_writes(key.0, flow));
             for (from, until) in joined(periods, |until, next| next < until) {
                 if until - from >= STALL {
                     let resumed =
@@ -132,7 +133,7 @@ impl Session {
         })
     }
 
-    /// Iterates over the periods in which a starting producer held records until one particular broker was back.
+    /// Iterates over the periods in which a starting producer held records until its first broker was back.
     pub(super) fn bootstrap_waits(
         &self,
         client: ProcessId,
@@ -140,7 +141,8 @@ impl Session {
     ) -> impl Iterator<Item = (Visit, Instant, Instant)> {
         let visits = self.connections.visits(client);
         visits.iter().enumerate().filter_map(move |(index, visit)| {
-            let (down, back) = visit.bootstrap_outage.filter(|(_, back)| visit.from - *back <= AFTER_REFUSAL)?;
+            let outage = visit.bootstrap_outage.filter(|outage| visit.from - outage.until <= AFTER_REFUSAL)?;
+            let Outage { from: down, until: back, .. } = outage;
             let sent = flow.sends.first_after(visit.from).filter(|sent| *sent - visit.from <= DRAIN)?;
             let backlog = flow.backlog_at(sent).filter(|it| it.until <= sent + DRAIN)?;
             // Records from before the previous exit show that the same producer has merely reconnected.
