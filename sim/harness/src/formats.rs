@@ -13,7 +13,7 @@ use crate::outcome::Outcome;
 
 /// Returns the report as text. A verbose one describes every failure, not only the problems.
 pub fn text(report: &Report, is_verbose: bool) -> String {
-    let mut out = format!("{}  {}\n\n{}", report.verdict(), report.headline(), table(&report.grid()));
+    let mut out = format!("{}  {}\n\n{}", report.status(), report.headline(), table(&report.grid()));
 
     if is_verbose {
         for outcome in &report.outcomes {
@@ -32,9 +32,9 @@ pub fn text(report: &Report, is_verbose: bool) -> String {
     out
 }
 
-/// Describes the finding that fails a run, with its cause and its fix; `None` if the run has not failed.
+/// Describes the finding that fails a run or leaves it untested, with its cause and its fix; `None` if there is none.
 pub fn failure(outcome: &Outcome) -> Option<String> {
-    let finding = outcome.findings.first().filter(|finding| finding.status == Status::Fail)?;
+    let finding = outcome.findings.first().filter(|finding| finding.status > Status::Degraded)?;
     Some(format!("{}\n{}", finding.effect, rows(explanation(finding)).trim_end()))
 }
 
@@ -62,7 +62,7 @@ pub fn junit(report: &Report) -> Result<String, quick_junit::SerializeError> {
         let described = format!("{}\n{}repeat {}\n", result(outcome), rows(details(outcome)), report.repeat(outcome));
         let mut status = TestCaseStatus::success();
         if let Some(finding) = report.objection(outcome) {
-            status = TestCaseStatus::non_success(if outcome.tested {
+            status = TestCaseStatus::non_success(if finding.status != Status::CannotJudge {
                 NonSuccessKind::Failure
             } else {
                 NonSuccessKind::Error
@@ -76,7 +76,7 @@ pub fn junit(report: &Report) -> Result<String, quick_junit::SerializeError> {
     }
 
     for (failure, why) in &report.skipped {
-        let status = match report.ran_no_failure() {
+        let status = match report.outcomes.len() == 1 && report.objection(&report.outcomes[0]).is_none() {
             true => TestCaseStatus::non_success(NonSuccessKind::Error),
             false => TestCaseStatus::skipped(),
         };

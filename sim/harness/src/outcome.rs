@@ -22,10 +22,12 @@ pub struct Outcome {
     pub failure: String,
     /// The worst status of its findings.
     pub status: Status,
-    /// Whether the application reached steady traffic and met the failure. If not, the status is FAIL.
+    /// Whether the application reached steady traffic and met the failure. If not, it cannot pass.
     pub tested: bool,
     /// Input records that were checked; without input, the records that the application wrote.
     pub records: u64,
+    /// The results in each output. The first output is the main one.
+    pub outputs: Vec<Output>,
     /// Records that will never be processed.
     pub lost: u64,
     /// Extra results for the same input; without an output, extra copies in the logs.
@@ -86,7 +88,8 @@ impl Outcome {
     /// Returns the first failure that `counts` as a violation: its id, and a line each for the effect, the cause and the fix.
     pub(crate) fn violation(&self, counts: impl Fn(&Flaw) -> bool) -> Option<(&'static str, String)> {
         // The run reports a violation of the cluster by itself.
-        let is_own = |finding: &&Flaw| finding.status == Status::Fail && finding.id != "violation" && counts(finding);
+        let is_own =
+            |finding: &&Flaw| finding.status > Status::Degraded && finding.id != "violation" && counts(finding);
         let Flaw { id, effect, cause, fix, .. } = self.findings.iter().find(is_own)?;
         let lines = [effect, &format!("{cause} [{id}]"), fix.as_deref().unwrap_or_default()];
         let name = match (self.lost, self.unprocessed) {
@@ -96,6 +99,15 @@ impl Outcome {
         };
         Some((name, lines.map(|line| line.replace(char::is_control, " ")).join("\n")))
     }
+}
+
+/// An output topic or file of the application.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Output {
+    /// Its name.
+    pub name: String,
+    /// The checked input records that have a result in it.
+    pub results: u64,
 }
 
 /// An effect on the application, with its cause.

@@ -91,12 +91,15 @@ pub struct Input {
     pub rate: u32,
     /// A record's value, in which `{id}` is replaced.
     pub value: String,
-    /// Topics, any of which may get a record's result.
+    /// Topics, any of which may get a record's result, in the order in which they were named.
     pub output_topics: Vec<Topic>,
     /// Those of them that must all get a result, unless another output does. The baseline shows which they are.
     pub joint_topics: Vec<Topic>,
     /// A file in the run's directory, with a line per result.
     pub output_file: Option<PathBuf>,
+    /// Whether that file was named before the topics.
+    #[serde(default)]
+    pub is_file_first: bool,
 }
 
 /// Limits on the harm of one failure.
@@ -183,6 +186,9 @@ impl Case {
             // An application that does not keep the order can still be tested for losses.
             _ if baseline.findings.iter().any(|finding| finding.status == Status::Fail && finding.id != REORDERED) => {
                 Some("the baseline failed")
+            }
+            _ if baseline.findings.iter().any(|finding| finding.status == Status::CannotJudge) => {
+                Some("the baseline could not be tested")
             }
             Failure::Instance(KilledBeforeCommit | KilledAfterCommit) if !baseline.may_commit => {
                 Some("the application neither reads nor uses transactions")

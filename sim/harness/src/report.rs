@@ -57,9 +57,15 @@ pub(crate) fn files(outcome: &Outcome) -> Rows {
     vec![("Log", logs.collect()), ("Replay", vec![outcome.replay.display().to_string()])]
 }
 
+/// Lists the number of results in each output, if there are several.
+fn results(outcome: &Outcome) -> Option<String> {
+    let counts = outcome.outputs.iter().map(|output| format!("{} in {}", grouped(output.results), output.name));
+    (outcome.outputs.len() > 1).then(|| Vec::from_iter(counts).join(", "))
+}
+
 /// Returns everything about an outcome but its logs' content.
 pub(crate) fn details(outcome: &Outcome) -> Rows {
-    let mut rows = Rows::new();
+    let mut rows = vec![("Results", Vec::from_iter(results(outcome)))];
     for finding in &outcome.findings {
         rows.push(("Effect", vec![finding.effect.clone()]));
         rows.extend(explanation(finding));
@@ -97,39 +103,32 @@ fn worst(outcomes: &[Outcome]) -> &Outcome {
 
 impl Report {
     pub(crate) fn status(&self) -> Status {
-        if self.ran_no_failure() { Status::Fail } else { self.worst().status }
-    }
-
-    /// Returns the first word of the report.
-    pub(crate) fn verdict(&self) -> String {
-        if self.ran_no_failure() { "NOT TESTED".to_owned() } else { self.status().to_string() }
+        if self.ran_no_failure() { Status::CannotJudge } else { self.worst().status }
     }
 
     /// Returns whether failures were asked for, and none of them applied to an application that works.
     pub(crate) fn ran_no_failure(&self) -> bool {
-        self.outcomes.len() == 1 && !self.skipped.is_empty() && self.outcomes[0].status != Status::Fail
+        self.outcomes.len() == 1 && !self.skipped.is_empty() && self.outcomes[0].status <= Status::Degraded
     }
 
     /// Returns the finding for which an outcome fails the command.
     pub(crate) fn objection<'a>(&self, outcome: &'a Outcome) -> Option<&'a Flaw> {
         let policy = &self.policy;
         let least = if self.is_strict || policy.denies(DEGRADED) { Status::Degraded } else { Status::Fail };
-        outcome
-            .findings
-            .iter()
-            .chain(&outcome.hints)
-            .find(|finding| policy.denies(finding.id) || finding.status >= least && !policy.allows(finding.id))
+        let is_counted = |finding: &Flaw| finding.status >= least && !policy.allows(finding.id);
+        // `--allow` accepts a harm. It cannot make up for a test that did not happen.
+        let mut all = outcome.findings.iter().chain(&outcome.hints);
+        all.find(|finding| policy.denies(finding.id) || is_counted(finding) || finding.status == Status::CannotJudge)
     }
 
-    /// Returns whether the command fails.
-    pub fn is_rejected(&self) -> bool {
-        let is_unexplained = |outcome: &Outcome| outcome.findings.iter().all(|finding| finding.status < outcome.status);
-        let least = if self.is_strict { Status::Degraded } else { Status::Fail };
-        self.ran_no_failure()
-            || self
-                .outcomes
-                .iter()
-                .any(|outcome| self.objection(outcome).is_some() || outcome.status >= least && is_unexplained(outcome))
+    /// Returns the status that decides the exit status, after `--allow` and `--deny`.
+    pub fn decision(&self) -> Status {
+        let objections = self.outcomes.iter().filter_map(|outcome| self.objection(outcome));
+        let is_doubt = |finding: &Flaw| finding.status == Status::CannotJudge;
+        let worst = objections.map(|finding| if is_doubt(finding) { Status::CannotJudge } else { Status::Fail }).max();
+        // An allowed finding of the baseline keeps the failures from running too.
+        let is_untested = self.outcomes.len() == 1 && !self.skipped.is_empty();
+        worst.unwrap_or(if is_untested { Status::CannotJudge } else { Status::Pass })
     }
 
     fn worst(&self) -> &Outcome {
@@ -164,12 +163,16 @@ impl Report {
         let is_alike = |other: &&Outcome| (own_status(other, baseline), other.tested) == (worst.status, worst.tested);
         let alike = if worst.failure == baseline.failure { 0 } else { failures.iter().filter(is_alike).count() };
         match (alike, worst.status) {
+            (0, _) if !worst.tested && !worst.outputs.is_empty() && worst.outputs[0].results == 0 => {
+                format!("the application could not be tested: it wrote no result to {}", worst.outputs[0].name)
+            }
             (0, _) if !worst.tested => "the application could not be tested".to_owned(),
             (0, _) => format!("without any fault: {effect}"),
             _ if !worst.tested => format!("{alike} of {total} could not be tested"),
             (_, Status::Fail) => {
                 format!("the application does not survive {alike} of {total}; {}: {effect}", worst.failure)
             }
+            (_, Status::CannotJudge) => format!("{alike} of {total} cannot be judged; {}: {effect}", worst.failure),
             _ => format!("the application is degraded in {alike} of {total}; {}: {effect}", worst.failure),
         }
     }
@@ -222,16 +225,10 @@ impl Report {
     pub(crate) fn grid(&self) -> Grid {
         let cell = |text: String| Cell { text, ..Cell::default() };
         let row = |outcome: &Outcome| {
-            let tone = match outcome.status {
-                Status::Pass => Tone::Good,
-                Status::Degraded | Status::CannotJudge => Tone::Slight,
-                Status::Fail => Tone::Bad,
-            };
-
             let counts = [outcome.records, outcome.lost, outcome.duplicated, outcome.unprocessed].map(grouped);
             let doubt = if outcome.overload.is_some() { "?" } else { "" };
             let figures = counts.into_iter().chain([outcome.resume.map_or("no".to_owned(), about) + doubt]);
-            let mut cells = vec![Cell { tone, ..cell(result(outcome)) }];
+            let mut cells = vec![Cell { tone: Tone::from(outcome.status), ..cell(result(outcome)) }];
             cells.extend(figures.map(|figure| cell(if outcome.tested { figure } else { "-".to_owned() })));
 
             let main = outcome.findings.iter().filter(|finding| finding.status == outcome.status);
@@ -278,7 +275,7 @@ impl Report {
         if self.settings.instances.len() == 1 {
             gaps.push("takeover by another instance; add --instances".to_owned());
         }
-        if self.status() != Status::Fail && self.outcomes.len() > 1 {
+        if self.status() <= Status::Degraded && self.outcomes.len() > 1 {
             let timing = "other moments: each failure ran once, so a bug with a narrow window may need another audit";
             let simulated = "other moments: each failure ran once; `fuzz` takes the same command, and generates many";
             gaps.push(if self.release.is_some() { simulated } else { timing }.to_owned());
@@ -352,9 +349,11 @@ impl Report {
             ));
         }
 
+        let of_outputs = |outcome: &Outcome| Some(format!("{}: {}", outcome.failure, results(outcome)?));
         let files = format!("{} has each failure's logs and replay file", directory.display());
         vec![
             ("Hint", self.hints()),
+            ("Results", Vec::from_iter(self.outcomes.iter().filter_map(of_outputs))),
             ("Setup", setup),
             ("Files", vec![files]),
             ("Not checked", self.not_checked()),
@@ -398,6 +397,7 @@ mod tests {
             status: if ids.is_empty() { Status::Pass } else { Status::Fail },
             tested: true,
             records: 0,
+            outputs: Vec::new(),
             lost: 0,
             duplicated: 0,
             reordered: None,
@@ -458,9 +458,9 @@ mod tests {
             is_strict: false,
             policy: Policy::default(),
         };
-        assert_eq!((report.verdict().as_str(), report.is_rejected()), ("NOT TESTED", true));
+        assert_eq!((report.status(), report.decision()), (Status::CannotJudge, Status::CannotJudge));
 
         report.outcomes.push(outcome("broker killed", 9, &[]));
-        assert_eq!((report.verdict().as_str(), report.is_rejected()), ("PASS", false));
+        assert_eq!((report.status(), report.decision()), (Status::Pass, Status::Pass));
     }
 }

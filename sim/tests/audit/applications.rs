@@ -2,7 +2,7 @@
 //! audits of a real application.
 #![cfg(unix)]
 
-use crate::common::{assert_contains, errors, sim, test_dir, text};
+use crate::common::{assert_contains, assert_exit, errors, parse_lines, sim, skipped, test_dir, text, write};
 
 #[cfg(target_os = "linux")]
 #[test]
@@ -35,11 +35,24 @@ fn no_descendant_outlives_sim_however_it_ends() {
 fn an_application_that_cannot_start_is_not_tested_and_its_output_stays_text() {
     let dir = test_dir();
     let script = r#"printf '</script><b>%s in %s\033\n' "$FAULTLINE_INSTANCE" "$FAULTLINE_SITE"; exit 7"#;
-    let flags =
-        ["audit", "three-zones", "--site=zone-b", "--page=page.html", "--junit=junit.xml", "--", "sh", "-c", script];
+    let flags = [
+        "audit",
+        "three-zones",
+        "--site=zone-b",
+        "--page=page.html",
+        "--junit=junit.xml",
+        "--allow=no-steady-traffic",
+        "--",
+        "sh",
+        "-c",
+        script,
+    ];
     let output = sim(dir.path(), &flags);
-    assert_eq!(output.status.code(), Some(1), "{}", errors(&output));
-    assert_contains(&text(&output), &["FAIL  the application could not be tested", "exit status: 7", "<b>0 in zone-b"]);
+    assert_eq!(output.status.code(), Some(2), "{}", errors(&output));
+    assert_contains(
+        &text(&output),
+        &["CANNOT JUDGE  the application could not be tested", "exit status: 7", "<b>0 in zone-b"],
+    );
     for file in ["page.html", "junit.xml"] {
         let content = std::fs::read_to_string(dir.path().join(file)).unwrap();
         assert!(content.contains("0 in zone-b") && !content.contains("</script><b>") && !content.contains('\x1b'));
@@ -47,6 +60,40 @@ fn an_application_that_cannot_start_is_not_tested_and_its_output_stays_text() {
     let replayed = sim(dir.path(), &["replay", "audit-1/baseline/session.flt"]);
     assert_eq!(replayed.status.code(), Some(1), "{}", errors(&replayed));
     assert_contains(&text(&replayed), &["APP-FAILED", "exit status: 7"]);
+}
+
+#[test]
+fn an_application_that_writes_only_dead_letters_is_not_tested() {
+    if !std::process::Command::new("python3").arg("--version").output().is_ok_and(|output| output.status.success()) {
+        return skipped("the audited service needs python3");
+    }
+    let dir = test_dir();
+    write(dir.path(), "service.py", include_str!("../readme/service.py"));
+    // The service writes everything to `invoices`.
+    let audit = |outputs: &str| {
+        let line = format!(
+            "audit one-broker --partitions 1 --rate 2 --input-topic orders {outputs} --failures backlog-at-start \
+             --page page.html --junit junit.xml -- python3 service.py"
+        );
+        sim(dir.path(), &Vec::from_iter(line.split(' ')))
+    };
+
+    for (outputs, main) in [
+        ("--output-topic shipped --output-topic invoices", "shipped"),
+        ("--output-file a --output-topic invoices", "a"),
+    ] {
+        let printed = assert_exit(&audit(outputs), 2);
+        assert!(printed.starts_with("CANNOT JUDGE"), "{printed}");
+        assert_contains(&printed, &[&format!("baseline: 0 in {main}, "), "[empty-output]", "--input-value"]);
+        assert!(printed.find("--output-file") < printed.find("--output-topic"), "the order must be repeated");
+        let read = |file| std::fs::read_to_string(dir.path().join(file)).unwrap();
+        assert_contains(&read("junit.xml"), &["<error", "empty-output"]);
+        assert_contains(&read("page.html"), &["CANNOT JUDGE", "stayed empty"]);
+    }
+
+    let lines = parse_lines(&assert_exit(&audit("--output-topic invoices --output-topic dead --format json"), 0));
+    assert_eq!(lines[0]["outputs"][0]["results"], lines[0]["records"]);
+    assert_eq!(lines[0]["outputs"][1], serde_json::json!({"name": "dead", "results": 0}));
 }
 
 #[test]

@@ -67,12 +67,17 @@ impl Invocation {
     }
 }
 
+/// The ids of the options that name an application's outputs.
+const OUTPUTS: [&str; 2] = ["output_file", "output_topic"];
+
 /// The options as the user typed them, from which reports build the commands that repeat a run.
 #[derive(Debug, Default)]
 pub(crate) struct Typed {
     subcommand: Command,
     /// The values of each option that was given, by its id.
     values: BTreeMap<String, Vec<String>>,
+    /// Whether `--output-file` came before `--output-topic`. No other options depend on their order.
+    pub(crate) is_file_first: bool,
 }
 
 impl Typed {
@@ -95,7 +100,9 @@ impl Typed {
                 values.insert(id.to_owned(), raw.map(|value| value.to_string_lossy().into_owned()).collect());
             }
         }
-        Self { subcommand: command.clone(), values }
+        let has_outputs = OUTPUTS.iter().all(|id| values.contains_key(*id));
+        let is_file_first = has_outputs && matches.index_of(OUTPUTS[0]) < matches.index_of(OUTPUTS[1]);
+        Self { subcommand: command.clone(), values, is_file_first }
     }
 
     /// Returns the name of the subcommand.
@@ -125,7 +132,9 @@ impl Typed {
 
     fn words(&self, command: &Command, all_but: &[&str]) -> Vec<String> {
         let mut words = Vec::new();
-        for option in command.get_arguments() {
+        let mut options = Vec::from_iter(command.get_arguments());
+        options.sort_by_key(|option| !(self.is_file_first && option.get_id() == OUTPUTS[0]));
+        for option in options {
             let id = option.get_id().as_str();
             let (Some(long), Some(values)) = (option.get_long(), self.values.get(id)) else { continue };
             if all_but.contains(&id) {

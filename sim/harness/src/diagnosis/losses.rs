@@ -40,7 +40,11 @@ impl Diagnosis<'_> {
         if start::has_no_ids(run) {
             self.outcome.tested = false;
             let why = Explanation::new("no-ids", "No result has an input record's id in its key, value or headers.");
-            return self.add(Status::Fail, "not tested", why.with_usage("Replace --output-topic with --verify."));
+            return self.add(
+                Status::CannotJudge,
+                "not tested",
+                why.with_usage("Replace --output-topic with --verify."),
+            );
         }
         let mut groups: Vec<(Explanation, u64, &Trace)> = Vec::new();
         for trace in self.progress.missing(cutoff, run.settings.has_output()) {

@@ -5,6 +5,7 @@ mod check;
 mod duplicates;
 pub(crate) mod losses;
 pub(crate) mod order;
+mod outputs;
 mod resume;
 mod session;
 pub(crate) mod stalls;
@@ -85,6 +86,7 @@ pub(crate) fn outcome(run: &Run, cluster: &Cluster) -> Outcome {
         status: Status::Pass,
         tested: run.is_complete() && run.injector.as_ref().is_some_and(|injector| injector.has_struck),
         records: 0,
+        outputs: Vec::new(),
         lost: 0,
         duplicated: 0,
         unprocessed: 0,
@@ -117,7 +119,7 @@ pub(crate) fn outcome(run: &Run, cluster: &Cluster) -> Outcome {
     diagnosis.violations();
     if let Some(why) = diagnosis.feed_failure() {
         diagnosis.outcome.tested = false;
-        diagnosis.add(Status::Fail, "not tested", why);
+        diagnosis.add(Status::CannotJudge, "not tested", why);
     } else if diagnosis.outcome.tested {
         diagnosis.missing_records();
         diagnosis.duplicates();
@@ -127,6 +129,7 @@ pub(crate) fn outcome(run: &Run, cluster: &Cluster) -> Outcome {
         diagnosis.clients();
         diagnosis.job();
         diagnosis.check();
+        diagnosis.outputs();
         diagnosis.resume();
     } else {
         diagnosis.untested();

@@ -89,11 +89,19 @@ impl Diagnosis<'_> {
         if let Some(why) = self.refusal() {
             self.add(Status::Degraded, "a client was rejected", why);
         }
-        let Some(result) = self.cluster.result.filter(|_| self.run.feed.is_none()) else { return };
+        let Some(result) = self.cluster.result else { return };
         let has_restarted = self.run.supervisor.incarnations.len() > self.run.settings.instances.len();
         for finding in &result.review.findings {
             let fix = self.libraries.advice(&finding.cause, result.impact.write_outage());
             let why = Explanation { id: finding.kind.word(), cause: finding.cause.text.clone(), fix };
+            if self.run.feed.is_some() {
+                // Other instances may have done the work of one that could not connect.
+                let is_of_feed = finding.clients.iter().any(|client| client.starts_with(feed::CLIENT_ID));
+                if finding.kind == FindingKind::UnmeasuredClient && !is_of_feed {
+                    self.add(Status::Degraded, "a client of the application could not connect", why);
+                }
+                continue;
+            }
             if !finding.degrades {
                 let is_silent =
                     finding.kind == FindingKind::SilentProducer && !has_restarted && self.run.stuck.is_none();
@@ -109,6 +117,10 @@ impl Diagnosis<'_> {
                     self.status_of_loss()
                 }
                 FindingKind::NoCommits => Status::Fail,
+                FindingKind::UnmeasuredClient => {
+                    self.has_resumed = false;
+                    Status::CannotJudge
+                }
                 FindingKind::SingleBootstrap => Status::Degraded,
                 // A restart may replace a client with one that the session cannot relate to it.
                 _ if self.run.stuck.is_some() && self.has_failed()
@@ -129,7 +141,7 @@ impl Diagnosis<'_> {
             };
             self.add(status, &finding.text, why);
         }
-        let has_waited = !self.has_failed() && !has_restarted;
+        let has_waited = self.run.feed.is_none() && !self.has_failed() && !has_restarted;
         let unacknowledged = self.cluster.writes.unacknowledged;
         if let Some(why) =
             self.cause_of(&[Symptom::FailedSends], Span::ZERO).filter(|_| has_waited && unacknowledged > 0)

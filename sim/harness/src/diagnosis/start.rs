@@ -133,6 +133,6 @@ impl Diagnosis<'_> {
             }
             None => explain(run),
         };
-        self.add(Status::Fail, "not tested", why);
+        self.add(Status::CannotJudge, "not tested", why);
     }
 }

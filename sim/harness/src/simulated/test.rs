@@ -358,7 +358,7 @@ impl Test {
         if let Some((id, mut detail)) = outcome.violation(|finding| self.is_to_blame(finding)) {
             detail.extend(self.trace.iter().flat_map(|trace| ["\n", trace]));
             out.observe(self.feed, guest(Report::Violation { name: id.into(), detail: Detail(detail.into()) }));
-        } else if let Some(finding) = outcome.findings.first().filter(|_| outcome.status == Status::Fail) {
+        } else if let Some(finding) = outcome.findings.first().filter(|_| outcome.status > Status::Degraded) {
             let text =
                 format!("does not hold it against the service, since the cluster failed too: {}", finding.effect);
             out.observe_for_reports(self.feed, guest(Report::Event { text: text.into() }));

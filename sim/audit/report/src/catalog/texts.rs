@@ -132,6 +132,7 @@ pub(super) const APPLICATION: &[(&str, Severity, &str)] = &[
     ("offsets-ignored", Error, "A consumer did not resume at its committed offsets."),
     ("acks-0", Error, "Results that were sent with `acks=0` are in no log."),
     ("lost-in-cluster", Error, "A leader acknowledged results that its successor lacks."),
+    ("empty-output", Error, "The main output got no result, or none after the failure."),
     ("no-ids", Error, "No result has an input record's id."),
     ("verify", Error, "The command of `--verify` failed, and the traffic does not show why."),
     ("requests-failed", Error, "No instance accepted the requests of an HTTP feed."),

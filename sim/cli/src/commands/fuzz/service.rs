@@ -74,7 +74,9 @@ impl ServiceArgs {
         simulated::note_loader(&simulator);
         if let Some(reason) = formats::failure(&baseline) {
             let advice = "`audit` with the same arguments keeps its logs.";
-            return Err(Failure::Input(format!("the service fails without any fault: {reason}\n{advice}")));
+            let verb =
+                if baseline.tested { "the service fails" } else { "CANNOT JUDGE  the service was not tested even" };
+            return Err(Failure::Input(format!("{verb} without any fault: {reason}\n{advice}")));
         }
         settings.learn(&baseline);
         Ok(simulator.campaign(&settings))

@@ -62,7 +62,7 @@ pub(crate) struct TrafficArgs {
     #[arg(long, value_name = "TEXT", default_value = r#"{"id": {id}}"#, requires = "command", help_heading = HEADING)]
     pub(super) input_value: String,
     /// Expect each input record's id in the key, value or headers of a record in this topic. Repeat it for further
-    /// outputs, or for a dead-letter topic.
+    /// outputs, or for a dead-letter topic. The first output is the main one, and must not stay empty.
     #[arg(long, value_name = "TOPIC", requires = "command", help_heading = HEADING)]
     pub(super) output_topic: Vec<String>,
     /// Expect each input record's id on a line of this file in FAULTLINE_RUN_DIR.

@@ -91,7 +91,7 @@ pub(super) fn audit(
             .iter()
             .try_for_each(|path| super::write(path, &formats::junit(&report).map_err(anyhow::Error::from)?)),
     ];
-    let exit = if report.is_rejected() { Exit::Broken } else { Exit::Clean };
+    let exit = Exit::from(report.decision());
     Ok(exit.with_output_errors(written.into_iter().filter_map(Result::err)))
 }
 

@@ -66,7 +66,8 @@ impl Subject<'_> {
         crate::options::plan::change(&mut cluster, &known, invocation)?;
 
         let mut served = cluster.for_applications(seed).map_err(Failure::Input)?;
-        let input = if self.has_input() { Some(input(&mut served.scenario, changes, own)?) } else { None };
+        let is_file_first = invocation.typed.is_file_first;
+        let input = self.has_input().then(|| input(&mut served.scenario, changes, own, is_file_first)).transpose()?;
         let mut sites = plan::broker_sites(&cluster);
         if !own.site.is_empty() {
             let named: Vec<_> =
@@ -244,7 +245,7 @@ fn find<'a, T>(flag: &str, wanted: &str, all: &'a [(String, T)]) -> Result<&'a T
 
 /// Adds the input and output topics that the scenario lacks. By default each broker leads one of their partitions, and
 /// each instance can get one.
-fn input(scenario: &mut Scenario, changes: &Changes, own: &TrafficArgs) -> Result<Input, Failure> {
+fn input(scenario: &mut Scenario, changes: &Changes, own: &TrafficArgs, is_file_first: bool) -> Result<Input, Failure> {
     let brokers = scenario.cluster.kafka.initial_brokers().count() as u16;
     let partitions = Some(changes.partitions.unwrap_or(brokers.max(own.instances.into())));
     let mut added: Vec<NewTopic> = Vec::new();
@@ -262,8 +263,12 @@ fn input(scenario: &mut Scenario, changes: &Changes, own: &TrafficArgs) -> Resul
     }
     topics::add(scenario, &added, "the input and output topics are invalid")?;
     let workload = &scenario.workload;
-    let named =
-        |names: &[String]| workload.all_topics().filter(|topic| names.contains(&workload.topic_name(*topic))).collect();
+    let named = |names: &[String]| -> Vec<_> {
+        let mut topics =
+            Vec::from_iter(workload.all_topics().filter(|topic| names.contains(&workload.topic_name(*topic))));
+        topics.sort_by_key(|topic| names.iter().position(|name| *name == workload.topic_name(*topic)));
+        topics
+    };
     Ok(Input {
         topics: named(&inputs),
         command: own.feed.clone().filter(|_| url(own).is_none()),
@@ -273,6 +278,7 @@ fn input(scenario: &mut Scenario, changes: &Changes, own: &TrafficArgs) -> Resul
         output_topics: named(&own.output_topic),
         joint_topics: Vec::new(),
         output_file: own.output_file.clone(),
+        is_file_first,
     })
 }
 
