@@ -49,6 +49,13 @@ pub fn of_campaign(campaign: &super::report::Report<'_>) -> Result<String, Seria
     let repeat = |seed| campaign.provenance.command(seed);
     let missed_gate = |case: &ScoredCase| campaign.impacts.gate_beside(case);
     let mut suite = suite(campaign.spec, campaign.results, repeat, missed_gate, of_reruns);
+    if let Some(doubt) = campaign.impacts.doubt() {
+        let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+        status.set_type("CANNOT JUDGE").set_message(doubt);
+        let mut case = TestCase::new("coverage", status);
+        case.set_classname(suite.name.clone());
+        suite.add_test_case(case);
+    }
     suite.set_system_out(campaign.first_block());
     serialised(suite)
 }

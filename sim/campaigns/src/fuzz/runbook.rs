@@ -1,5 +1,5 @@
 //! The point at which a schedule's upgrade or migration ended. A run that was rolled back passes like one that was
-//! finalised, and so does one whose step timed out, so a campaign counts them.
+//! finalised, and so does one whose step timed out, so a campaign counts them, and does not pass if none ended.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,10 +22,13 @@ enum End {
     NotFinalised,
     /// A step failed or timed out, or the run stopped before it ended.
     Unfinished,
+    /// The same, in a runbook that was to finalise.
+    ShortOfFinalisation,
 }
 
 impl End {
-    const ALL: [Self; 4] = [Self::Finalised, Self::RolledBack, Self::NotFinalised, Self::Unfinished];
+    const ALL: [Self; 5] =
+        [Self::Finalised, Self::RolledBack, Self::NotFinalised, Self::Unfinished, Self::ShortOfFinalisation];
 
     /// Returns the name of the state in a campaign's files, such as `upgrade rolled back`.
     fn state(self, subject: &str) -> String {
@@ -34,6 +37,7 @@ impl End {
             Self::RolledBack => "rolled back",
             Self::NotFinalised => "not finalised",
             Self::Unfinished => "unfinished",
+            Self::ShortOfFinalisation => "failed to finalise",
         };
         format!("{subject} {word}")
     }
@@ -44,6 +48,7 @@ impl End {
             Self::RolledBack => "was rolled back",
             Self::NotFinalised => "stopped as planned before its finalisation",
             Self::Unfinished => "had a step that did not succeed",
+            Self::ShortOfFinalisation => "did not reach its finalisation",
         }
     }
 }
@@ -74,7 +79,11 @@ impl Runbook {
 
     /// Returns the state that the run has reached.
     pub(super) fn reached(&self) -> String {
-        let end = if self.pending.is_empty() { self.planned } else { End::Unfinished };
+        let end = match self.planned {
+            planned if self.pending.is_empty() => planned,
+            End::Finalised => End::ShortOfFinalisation,
+            _ => End::Unfinished,
+        };
         end.state(self.subject)
     }
 }
@@ -122,4 +131,46 @@ pub fn describe(reached: &BTreeMap<String, u64>, noun: &str) -> Vec<String> {
         }
     }
     sentences
+}
+
+/// Says why a campaign of `cases` schedules has not tested its upgrade or migration, if so.
+pub fn doubt(reached: &BTreeMap<String, u64>, cases: u64) -> Option<String> {
+    for subject in [UPGRADE, MIGRATION] {
+        let count = |end: End| reached.get(&end.state(subject)).copied().unwrap_or(0);
+        let all: u64 = End::ALL.map(count).iter().sum();
+        // In a campaign of other steps, an occasional upgrade is not what the user has asked about.
+        if all * 2 <= cases {
+            continue;
+        }
+        let what = if count(End::Unfinished) + count(End::ShortOfFinalisation) == all {
+            "finished"
+        } else if count(End::ShortOfFinalisation) > 0 && count(End::Finalised) == 0 {
+            "was finalised"
+        } else {
+            continue;
+        };
+        return Some(format!(
+            "no {subject} {what}. Run more seeds, or run the steps without faults to find the one that does not succeed."
+        ));
+    }
+    None
+}
+
+#[test]
+fn a_campaign_has_tested_a_runbook_only_if_one_reached_its_end() {
+    use End::{Finalised, RolledBack, ShortOfFinalisation, Unfinished};
+    for subject in [UPGRADE, MIGRATION] {
+        for (ends, cases, expected) in [
+            (&[Unfinished, ShortOfFinalisation][..], 2, Some("finished")),
+            (&[RolledBack, ShortOfFinalisation], 2, Some("was finalised")),
+            (&[RolledBack, Unfinished], 2, None),
+            (&[Finalised, ShortOfFinalisation], 2, None),
+            (&[Unfinished], 20, None),
+            (&[], 0, None),
+        ] {
+            let reached = ends.iter().map(|end| (end.state(subject), 1)).collect();
+            let first_sentence = doubt(&reached, cases).map(|text| text.split('.').next().unwrap().to_owned());
+            assert_eq!(first_sentence, expected.map(|what| format!("no {subject} {what}")));
+        }
+    }
 }

@@ -132,9 +132,15 @@ impl<'a> Impacts<'a> {
         }
     }
 
-    /// Returns whether nothing failed, but on a cluster that may not be the user's.
+    /// Returns whether nothing failed, but on a cluster that may not be the user's, or with a [doubt](Self::doubt).
     pub fn is_undecided(&self) -> bool {
-        !self.unread.is_empty() && !self.has_failure()
+        !self.unread.is_empty() && !self.has_failure() || self.doubt().is_some()
+    }
+
+    /// Says why a campaign without a failure has not tested what it was to, if so.
+    pub fn doubt(&self) -> Option<String> {
+        let doubt = self.comparison.and_then(Comparison::doubt).or_else(|| self.covered.runbook_doubt.clone());
+        doubt.filter(|_| !self.has_failure())
     }
 
     fn has_failure(&self) -> bool {
@@ -187,6 +193,9 @@ impl<'a> Impacts<'a> {
     /// Describes the finished runs.
     fn verdict(&self) -> String {
         let all = format!("{} on {}", many(self.results.len() as u64, self.one), self.cluster);
+        if let Some(doubt) = self.doubt() {
+            return format!("{CANNOT_JUDGE}  Nothing is known to fail in {all}, but {doubt}");
+        }
         if self.is_undecided() {
             return format!("{CANNOT_JUDGE}  {all} passed with assumed values, but {}", self.unread[0]);
         }
@@ -356,6 +365,9 @@ impl<'a> Impacts<'a> {
     /// Returns whether a campaign of generated schedules met its gates, and no run did more than interrupt clients or than
     /// the tested guarantees permit. Runs with an allowed bug are not counted.
     pub(super) fn is_green(&self) -> bool {
+        if self.doubt().is_some() {
+            return false;
+        }
         if self.comparison.is_some() {
             return !self.has_failure() && self.unread.is_empty();
         }
@@ -596,7 +608,7 @@ impl<'a> Impacts<'a> {
     /// Formats the headline, the causes and the table.
     pub fn opening(&self) -> String {
         let mut out = self.headline() + "\n";
-        let is_first_in_headline = self.is_undecided() && !self.is_open();
+        let is_first_in_headline = self.is_undecided() && !self.is_open() && self.doubt().is_none();
         rows(&mut out, "Unread", self.unread.iter().skip(is_first_in_headline.into()).cloned());
         rows(&mut out, "Assumed", self.assumed.iter().cloned());
         if let Some(comparison) = self.comparison {

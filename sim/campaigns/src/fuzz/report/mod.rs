@@ -171,6 +171,8 @@ pub struct Covered {
     schedules: Option<String>,
     /// A sentence on how the upgrades ended, and one on the migrations.
     runbooks: Vec<String>,
+    /// The reason why those have not been tested, if so.
+    runbook_doubt: Option<String>,
     /// The limit of `--max-outage-outside`, which is part of the scenario.
     max_outage_outside: Option<Span>,
     /// Whether that limit leaves out the times at which a leader is stranded.
@@ -189,6 +191,8 @@ pub fn covered(spec: &Spec, summary: &Summary) -> Covered {
         code: base.as_ref().and_then(Code::of),
         schedules: describe_schedules(spec, summary),
         runbooks: super::runbook::describe(&summary.reached, case_noun(spec)),
+        // The runs of a survey report their failed steps themselves.
+        runbook_doubt: super::runbook::doubt(&summary.reached, summary.cases).filter(|_| case_noun(spec) == SCHEDULE),
         max_outage_outside: gate.map(|gate| Span::from_ns(gate.bound.max)),
         allows_stranded_leader: Options::of(spec).allows_stranded_leader,
         tests_guarantees: spec.tests_guarantees(),
@@ -424,6 +428,7 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         "no_recovery": damage().filter(|damage| damage.never_recovered).count(),
         "not_simulated": not_simulated,
         "undecided": report.impacts.is_undecided(),
+        "doubt": report.impacts.doubt(),
         "unread": report.impacts.unread,
         "assumptions": report.impacts.assumed,
         "schedules": summary.cases,

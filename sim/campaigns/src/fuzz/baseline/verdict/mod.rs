@@ -41,6 +41,23 @@ pub struct Comparison {
     pub undecided: Vec<Difference>,
     /// Number of failed cases that do not count.
     pub excused: u64,
+    /// The undecided failures that the baseline never had.
+    #[serde(skip)]
+    unexplained: Vec<Difference>,
+}
+
+impl Comparison {
+    /// Says why the comparison cannot pass a campaign, if so.
+    pub fn doubt(&self) -> Option<String> {
+        if self.compared == 0 && self.incomparable > 0 {
+            return Some("the baseline could run none of them. Choose another --baseline, or `none`.".to_owned());
+        }
+        let Difference { subject, seed, .. } = self.unexplained.first()?;
+        Some(format!(
+            "only the tested jars had the failure {subject}, as with seed {seed}, and too rarely to rule out chance. Run \
+             more seeds, or examine that one with `--baseline none`."
+        ))
+    }
 }
 
 /// A failure, a logged error or a figure in which the builds differ.
@@ -96,6 +113,7 @@ pub fn settle(baseline: Baseline, results: &mut BTreeMap<u64, ScoredCase>) -> Co
         better: Vec::new(),
         undecided: Vec::new(),
         excused: 0,
+        unexplained: Vec::new(),
     };
 
     for ((topic, subject), tally) in tally(&pairs) {
@@ -121,9 +139,10 @@ pub fn settle(baseline: Baseline, results: &mut BTreeMap<u64, ScoredCase>) -> Co
             comparison.worse.push(difference);
         } else if chance::is_lopsided(better, worse) {
             comparison.better.extend(tally.better.first().map(describe));
-        } else if chance::is_suspicious(worse, better)
-            || topic == Topic::Failure && !pairs.values().any(|pair| baseline_has(pair, subject))
-        {
+        } else if topic == Topic::Failure && !pairs.values().any(|pair| baseline_has(pair, subject)) {
+            comparison.undecided.extend(tally.worse.first().map(describe));
+            comparison.unexplained.extend(tally.worse.first().map(describe));
+        } else if chance::is_suspicious(worse, better) {
             comparison.undecided.extend(tally.worse.first().map(describe));
         }
     }

@@ -55,13 +55,14 @@ fn failures_of_both_builds_do_not_count() {
     pairs.extend(vec![pair(Sample::default(), failing("A")); 4]);
     let (comparison, failures) = settled(pairs);
     assert_eq!((comparison.excused, failures), (26, Vec::new()));
-    assert!(comparison.worse.is_empty() && comparison.undecided.is_empty());
+    assert!(comparison.worse.is_empty() && comparison.undecided.is_empty() && comparison.doubt().is_none());
 }
 
 #[test]
 fn a_rare_failure_is_undecided_until_there_are_enough_of_it() {
     let (comparison, failures) = settled(vec![pair(failing("A"), failing("B")); 8]);
     assert_eq!((comparison.undecided.len(), failures.len()), (1, 0));
+    assert!(comparison.doubt().unwrap().starts_with("only the tested jars had the failure A, as with seed 7"));
 
     let (comparison, failures) = settled(vec![pair(failing("A"), failing("B")); 9]);
     assert_eq!((comparison.worse[0].seed, failures.len(), comparison.excused), (8, 9, 0));
@@ -81,6 +82,12 @@ fn a_failure_counts_if_the_baseline_cannot_run_its_case_or_if_it_is_ours() {
     let alone = Evidence { baseline: None, ..pair(failing("A"), Sample::default()) };
     let (comparison, failures) = settled(vec![alone, pair(failing(PANIC), failing(PANIC))]);
     assert_eq!((comparison.incomparable, failures.len()), (1, 2));
+}
+
+#[test]
+fn a_baseline_that_ran_nothing_passes_nothing() {
+    let (comparison, _) = settled(vec![Evidence { baseline: None, ..pair(taking(1), taking(1)) }]);
+    assert!(comparison.doubt().is_some());
 }
 
 #[test]
