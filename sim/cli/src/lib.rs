@@ -221,5 +221,6 @@ pub fn main() -> ExitCode {
             Exit::Internal
         }
     };
+    let exit = invocation.jars.check_patches(exit, invocation.typed.subcommand());
     exit.with_output_errors(output::lost().map(|error| Failure::Input(format!("standard output: {error}")))).into()
 }

@@ -67,9 +67,15 @@ impl Hosting {
         if jars.patches.is_empty() {
             return Ok(Vec::new());
         }
+        let loaded = match &self.0 {
+            Jvms::Adapters(pool) => pool.loaded_classes()?,
+            Jvms::Whole(pools) => pools[0].loaded_classes()?,
+        };
         match &self.0 {
-            Jvms::Adapters(pool) => Ok(jars.unused_patches(&pool.loaded_classes()?)),
-            Jvms::Whole(pools) => jars.unused_rewritten_patches(&pools[0].loaded_classes()?),
+            // No JVM has started, as in a campaign that had all its results already.
+            _ if loaded.is_empty() => Ok(Vec::new()),
+            Jvms::Adapters(_) => Ok(jars.unused_patches(&loaded)),
+            Jvms::Whole(_) => jars.unused_rewritten_patches(&loaded),
         }
     }
 }

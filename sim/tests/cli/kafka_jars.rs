@@ -1,4 +1,4 @@
-//! `--kafka-jars` with shell scripts in place of a JDK and Maven. There is no JDK 25, so the frozen adapters run.
+//! `--kafka-jars` with shell scripts in place of a JDK and Maven. There is no JDK 25, so they ask for the adapters.
 //! `tests/external/hosted/commands.py` runs Kafka's real code.
 
 use std::fs;
@@ -68,6 +68,11 @@ impl Sandbox {
             command.env(variable, self.path().join(directory));
         }
         command.args(line.split_whitespace());
+        // These commands run the adapters only on request.
+        let has_jars = line.contains("--kafka-jars") && !line.contains("kafka_code");
+        if has_jars && self.path().join("jdk").exists() && (line.starts_with("run") || line.starts_with("fuzz")) {
+            command.arg("--set=kafka_code=both");
+        }
         command
     }
 
@@ -105,6 +110,7 @@ fn wait_until(condition: impl Fn() -> bool) {
 #[test]
 fn what_cannot_be_hosted_is_refused_before_java_is_needed() {
     let sandbox = Sandbox::without_jdk();
+    write(sandbox.path(), "hidden.yaml", "base: three-zones\nexpect: {checks: [{group_rebalances: 0}]}\n");
     write(sandbox.path(), "old/kafka_2.13-2.7.2.jar", "PK\x05\x06");
     for (line, expected) in [
         ("run --kafka-jars old", "has Kafka 2.7.2"),
@@ -112,10 +118,14 @@ fn what_cannot_be_hosted_is_refused_before_java_is_needed() {
         ("replay a.flt --offline --kafka-jars 3.9.1", "--offline forbids fetching it"),
         ("run --kafka-log-level LOUD", "expected INFO, DEBUG or TRACE"),
         ("run --set kafka_code=whole", "is not a JDK 25"),
+        ("run", "`--set kafka_code=both` runs only"),
+        ("fuzz", "`--set kafka_code=both` runs only"),
+        ("run --set kafka_code=whole hidden.yaml", "whole Kafka does not show: group_rebalances"),
+        ("fuzz --set kafka_code=whole hidden.yaml", "whole Kafka does not show: group_rebalances"),
         ("run --kafka-jars missing", "cannot be read"),
         ("run stretch-cluster", "no ZooKeeper mode"),
         ("fuzz stretch-cluster", "no ZooKeeper mode"),
-        ("fuzz --defect hw-truncation", "hw-truncation"),
+        ("fuzz --set kafka_code=both --defect hw-truncation", "hw-truncation"),
         ("run --allow known-bugs", "no bug flags"),
         ("shrink a.flt --real-hosts", "cannot be combined with --real-hosts"),
     ] {
@@ -157,7 +167,7 @@ fn a_hosted_scenario_never_runs_on_the_models() {
 
 #[test]
 fn a_missing_or_old_jdk_is_bad_input() {
-    assert_refused(&Sandbox::without_jdk().hosted("run"), "needs JDK 17 or later");
+    assert_refused(&Sandbox::without_jdk().hosted("run --set kafka_code=both"), "needs JDK 17 or later");
     assert_refused(&Sandbox::with_jdk("11.0.2", HANGS).hosted("run"), "is version 11");
 }
 
@@ -198,7 +208,6 @@ fn an_exception_is_a_violation_in_every_command() {
     }
     assert_contains(&fs::read_to_string(sandbox.path().join("a.kafka.log")).unwrap(), &["ERROR Fake: gave up"]);
     let output = sandbox.hosted("run light.yaml");
-    assert_contains(&errors(&output), &["the adapters, frozen at Kafka 4.4, run in place of whole Kafka"]);
     assert_contains(&assert_exit(&output, 1), &["These adapters are frozen at Kafka 4.4"]);
 
     assert_exit(&sandbox.hosted("report a.flt -o a.html"), 1);

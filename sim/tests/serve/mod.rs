@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde_json::Value;
 
 use crate::common::server::Server;
-use crate::common::{assert_contains, errors, sim, test_dir, text};
+use crate::common::{assert_contains, assert_refused, errors, sim, test_dir, text, write};
 
 /// ApiVersions version 0 with correlation id 7 and the client id `<b>`.
 const API_VERSIONS: &[u8] = b"\0\0\0\x0d\0\x12\0\0\0\0\0\x07\0\x03<b>";
@@ -173,6 +173,28 @@ fn a_fault_outlives_a_test_that_did_not_begin_it() {
     server.ok("POST /heal?faults=0", "");
     server.report("begin test");
     server.ok("POST /recover?timeout=0s", "");
+}
+
+#[test]
+fn a_session_refuses_what_it_would_leave_out() {
+    let dir = test_dir();
+    write(dir.path(), "own.yaml", "base: three-zones\nexpect: {write_outage: '<= 5s'}\n");
+    write(dir.path(), "inherited.yaml", "base: consumer-group-wan-cut\n");
+    assert_refused(&sim(dir.path(), &["serve", "own.yaml", "--", "true"]), "has expectations");
+    assert_refused(&sim(dir.path(), &["serve", "--fault", "kill producer-london-1", "--", "true"]), "--no-faults");
+    assert_contains(&text(&sim(dir.path(), &["serve", "inherited.yaml", "--", "true"])), &["no client connected"]);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_client_that_a_silent_port_ignores_leaves_the_session_without_a_verdict() {
+    let dir = test_dir();
+    let server = Server::start(dir.path(), &["--no-faults"]);
+    server.ok("POST /cut?site=frankfurt", "");
+    let has_finding = || server.ok("GET /verdict", "")["findings"][0]["kind"] == "unmeasured-client";
+    let attempt = || TcpStream::connect_timeout(&server.broker("3"), Duration::from_secs(2)).is_err();
+    assert!((0..30).any(|_| attempt() && has_finding()));
+    assert_eq!(server.stop().0, Some(2));
 }
 
 #[test]

@@ -40,7 +40,8 @@ class Commands(unittest.TestCase):
         return done.stdout
 
     def hosted(self, status: int, *words: str) -> str:
-        return self.sim(status, *words, "--kafka-jars", str(JARS))
+        adapters = ["--set=kafka_code=both"] if words[0] in ("run", "fuzz") else []
+        return self.sim(status, *words, *adapters, "--kafka-jars", str(JARS))
 
     def read(self, name: str) -> str:
         return (self.directory / name).read_text()

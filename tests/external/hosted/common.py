@@ -23,6 +23,8 @@ def patch(out: Path, *arguments: str) -> Path:
 def command(*words: str | Path, patched: Path | None = None) -> list[str | Path]:
     """Return a command line that runs on Kafka's code."""
     first = [f"--kafka-jars={patched}"] if patched else []
+    if words[0] == "run":
+        first.append("--set=kafka_code=both")
     return [SIM, *words, *first, f"--kafka-jars={JARS}"]
 
 

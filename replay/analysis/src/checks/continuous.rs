@@ -165,6 +165,7 @@ impl Watched {
             what: format!("{expected}; {measured}{first}"),
             expected,
             known: self.seen.is_some(),
+            is_observable: true,
             severity: check.severity,
             since,
             check: Some(index),

@@ -103,6 +103,7 @@ pub(super) fn store(server: &str, at: Instant, report: &Report) -> Option<Met> {
         what: format!("{}\n{trace}", summary(server, id, trace)),
         expected: property.to_owned(),
         known: true,
+        is_observable: true,
         severity: Severity::Critical,
         since: Some(at),
         check: None,

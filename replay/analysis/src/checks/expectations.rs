@@ -28,6 +28,8 @@ pub struct Met {
     pub expected: String,
     /// Whether a value was measured.
     pub known: bool,
+    /// Whether the run can show such a value at all. Whole Kafka and real hosts hide some.
+    pub is_observable: bool,
     /// Severity of a failure.
     pub severity: Severity,
     /// The time at which it started to fail, if there is one.
@@ -39,7 +41,12 @@ pub struct Met {
 impl Met {
     /// Returns whether it makes the run fail.
     pub fn fails(&self) -> bool {
-        !self.met && self.severity == Severity::Critical
+        !self.met && self.is_observable && self.severity == Severity::Critical
+    }
+
+    /// Returns whether it leaves the run without a verdict.
+    pub fn is_undecided(&self) -> bool {
+        !self.is_observable && self.severity == Severity::Critical
     }
 }
 
@@ -429,6 +436,7 @@ fn met(section: &str, word: &str, bound: Bound, unit: Unit, value: u64, when: &s
         what: format!("{expected}; measured {shown} ({when})"),
         expected,
         known: true,
+        is_observable: true,
         severity: Severity::Critical,
         since: None,
         check: None,

@@ -19,6 +19,9 @@ use super::mirrors::MirrorRunChecker;
 /// The observations of a run on whole Kafka, apart from those that `observe_from_outside` excludes.
 pub const WHOLE_KAFKA: Visibility = Visibility::all().difference(Visibility::WORKERS);
 
+/// The most that the observers of real hosts can see.
+pub const REAL_HOSTS: Visibility = WHOLE_KAFKA.difference(Visibility::REPLICAS).difference(Visibility::GROUPS);
+
 /// Returns the observation that a part of the servers' files or traffic is in an unknown format. The released
 /// observations have no variant for that.
 pub fn unreadable(source: Source) -> Observation {
@@ -46,6 +49,15 @@ pub fn mirror_checkers(scenario: &Scenario, deployment: &Deployment, start: Inst
         checker.without_workers(producers.iter().all(|producer| producer.config.enable_idempotence))
     });
     checkers.collect()
+}
+
+/// Returns why the logs of a run on whole Kafka could not be read, if so.
+pub fn unreadable_logs(scenario: &Scenario, results: &CheckResults) -> Option<&'static str> {
+    whole_kafka(&scenario.cluster.kafka)?;
+    match results.reports.iter().find(|report| report.law == Invariant::AckStable)?.outcome {
+        Outcome::NotJudged(why) if Source::ALL.iter().any(|source| source.reason() == why) => Some(why),
+        _ => None,
+    }
 }
 
 /// Returns whether a run on whole Kafka may have lost records that its logs do not show as lost. They could not be
@@ -90,22 +102,57 @@ impl Corrections {
     /// Withdraws the expectations on values that were not observed, which would always read 0 or 1. An invariant that
     /// does not apply no longer counts as unchecked.
     pub fn apply(&self, results: &mut CheckResults) {
-        withdraw_unobserved(&mut results.expectations, &self.expect, |measure| self.is_observed(measure));
+        withdraw_unobserved(&mut results.expectations, &self.expect, |measure| {
+            is_observed(measure, self.visibility, self.is_whole)
+        });
         for report in &mut results.reports {
             if matches!(report.outcome, Outcome::NotJudged(_)) && self.absent.contains(&report.law) {
                 (report.outcome, report.judged) = (Outcome::NotExercised, 0);
             }
         }
     }
+}
 
-    fn is_observed(&self, measure: Measure) -> bool {
-        match measure {
-            Measure::Total(Total::GroupRebalances | Total::MembersExpired) | Measure::Gauge(Gauge::Metric(_)) => {
-                !self.is_whole && self.visibility.intersects(sources(measure))
+fn is_observed(measure: Measure, visibility: Visibility, is_whole: bool) -> bool {
+    let is_hidden = matches!(
+        measure,
+        Measure::Total(Total::GroupRebalances | Total::MembersExpired) | Measure::Gauge(Gauge::Metric(_))
+    );
+    visibility.intersects(sources(measure)) && !(is_whole && is_hidden)
+}
+
+/// Checks before a run that observations of this kind can decide all critical expectations.
+///
+/// # Errors
+/// They cannot. The text names the expectations, and what to do.
+pub fn check_observable(scenario: &Scenario, visibility: Visibility) -> Result<(), String> {
+    let is_whole = whole_kafka(&scenario.cluster.kafka).is_some();
+    let mut hidden = Vec::new();
+    for id in scenario.cluster_ids() {
+        let mut expect = scenario.seen_from(id).expect;
+        if expect.accept.has("unobservable") {
+            continue;
+        }
+        expect.checks.retain(|check| check.severity == Severity::Critical);
+        let totals = expect.totals.iter().map(|(total, _)| Measure::Total(*total));
+        let checks = expect.checks.iter().map(|check| check.what);
+        for measure in expect.gauges().map(Measure::Gauge).chain(totals).chain(checks) {
+            if !is_observed(measure, visibility, is_whole) && !hidden.contains(&measure.word()) {
+                hidden.push(measure.word());
             }
-            _ => self.visibility.intersects(sources(measure)),
         }
     }
+
+    if hidden.is_empty() {
+        return Ok(());
+    }
+    let backend = if is_whole { "whole Kafka does" } else { "real hosts do" };
+    Err(format!(
+        "CANNOT JUDGE  `{}` has expectations on what {backend} not show: {}. Check them on the models. For this run, \
+         remove them, or add `expect: {{accept: [unobservable]}}` to the scenario or to a file with it as its `base`.",
+        scenario.name,
+        hidden.join(", ")
+    ))
 }
 
 /// Returns the invariants that do not apply to a cluster, so that they do not count as unchecked.
@@ -136,7 +183,7 @@ fn sources(measure: Measure) -> Visibility {
     }
 }
 
-/// Marks the results of such expectations as unknown. They are listed, and neither pass nor fail the run.
+/// Marks the results of such expectations as unknown. A critical one leaves the run without a verdict.
 fn withdraw_unobserved(results: &mut [Met], expect: &Expect, is_observed: impl Fn(Measure) -> bool) {
     let gauges = expect.gauges().map(Measure::Gauge);
     let all = Vec::from_iter(gauges.chain(expect.totals.iter().map(|(total, _)| Measure::Total(*total))));
@@ -147,7 +194,7 @@ fn withdraw_unobserved(results: &mut [Met], expect: &Expect, is_observed: impl F
         };
         if measure.is_some_and(|measure| !is_observed(measure)) {
             met.what = format!("{}; not observed", met.expected);
-            (met.met, met.known, met.severity) = (false, false, Severity::Warning);
+            (met.met, met.known, met.is_observable) = (false, false, false);
         }
     }
 }

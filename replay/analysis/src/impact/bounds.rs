@@ -189,6 +189,7 @@ fn result(bound: &FigureBound, measured: &Measured, open: OpenOutages) -> Met {
         what,
         expected,
         known: value.is_some(),
+        is_observable: true,
         severity: bound.severity,
         since: None,
         check: None,

@@ -33,6 +33,7 @@ mod verdict;
 use std::cmp::Reverse;
 use std::ops::ControlFlow;
 
+use faultline_analysis::checks::partial::unreadable_logs;
 use faultline_analysis::impact::bounds::has_reads;
 use faultline_analysis::impact::consumption::{Consumption, MirrorProgress};
 use faultline_analysis::impact::harm::{Harm, PendingHarm};
@@ -179,12 +180,14 @@ impl RunResult {
         let mut denied = violations::name_denied(&finished.judgement, &mut findings);
         denied.extend(outside::name_gate(scenario, &finished.judgement, &harm, &mut findings));
         applications::add_findings(&review, &mut findings);
-        // Whole Kafka shows few gauges, and a warning about one that it lacks must not displace what happened.
-        let is_whole = faultline_run::whole::is_whole(scenario);
-        let is_aside = |finding: &Finding| is_whole && violations::is_unmeasured(finding);
-        // Only the verdict knows which effects are accepted, so it ranks them.
+        if let Some(why) = unreadable_logs(scenario, &finished.judgement) {
+            let text = format!("lost records were not observed: {why}; use a release that this build can read");
+            findings.push(Finding::new(Kind::UnobservedLogs, text));
+        }
+        // Only the verdict knows which effects are accepted, so it ranks them. What was not observed must not displace
+        // what happened.
         findings.sort_by_key(|finding| {
-            (Reverse((finding.fails_check(), finding.status != Status::Pass)), is_aside(finding))
+            (Reverse((finding.fails_check(), finding.status != Status::Pass)), finding.kind == Kind::Unobservable)
         });
 
         let (mut causes, mut minor_causes) = causes::of(scenario, finished, &findings, &impact);

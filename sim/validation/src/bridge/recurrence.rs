@@ -10,7 +10,7 @@ use faultline_analysis::timeline::event::Event;
 use faultline_bridge::observe::gaps;
 use faultline_bridge::observe::history::History;
 use faultline_bridge::observe::notes::{self, Note};
-use faultline_invariants::{Invariant, Outcome};
+use faultline_invariants::{Invariant, Outcome, Visibility};
 use faultline_report::result::answer::Status;
 use faultline_report::result::gates::{FAIL_ON_SPLIT_BRAIN, Gates, are_measured, as_typed, is_gate};
 use faultline_report::result::limits::FAIL_ON_DEGRADED;
@@ -145,6 +145,15 @@ pub fn assess(
     }
     if let Some(why) = &logs {
         result.add_unobserved(Finding::new(Kind::UnobservedLogs, format!("lost records were not observed: {why}")));
+    }
+    let has_load = |id| {
+        let workload = history.scenario.seen_from(id).workload;
+        !workload.producers.is_empty() && workload.records_per_second > 0
+    };
+    let watches_clients = history.visibility().contains(Visibility::CLIENTS);
+    if result.impact.summary.counts.sent == 0 && watches_clients && history.scenario.cluster_ids().any(has_load) {
+        let text = "the observers' producers sent no record, so outages and losses were not measured; read their logs";
+        result.add_unobserved(Finding::new(Kind::Unobservable, text));
     }
     let (expected, (mut answer, mut text)) = expected.zip(found)?;
 

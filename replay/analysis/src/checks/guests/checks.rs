@@ -52,6 +52,7 @@ impl GuestResults {
             what: format!("{}; {outcome}", check.text()),
             expected: check.text(),
             known: measured.is_some(),
+            is_observable: true,
             severity: check.severity,
             since: measured.and_then(|(.., since)| since),
             check: None,

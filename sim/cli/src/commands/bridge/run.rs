@@ -6,6 +6,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use faultline_analysis::checks::partial::{REAL_HOSTS, check_observable};
 use faultline_bridge::inventory::without_guests;
 use faultline_bridge::observe::notes;
 use faultline_bridge::observe::record::now_us;
@@ -98,6 +99,10 @@ pub(super) fn run(args: &RunCommand, flags: &RunFlags, invocation: &Invocation) 
         let what = if args.history.is_some() { "--history" } else { "--compare" };
         let file = args.of.inventory.display();
         return Err(Failure::Input(format!("{what}: the run is not observed; set `observer` in {file}")));
+    }
+    // Nobody can edit the expectations of a replay file, and its failure may recur without them.
+    if observed && given.recording.is_none() {
+        check_observable(&given.scenario, REAL_HOSTS).map_err(Failure::Input)?;
     }
     let built_in = setup::is_built_in(&given.inventory).then(|| built_in(args, &given.scenario)).transpose()?;
     if built_in.is_none() && !(args.command_config.is_empty() && args.controller_config.is_empty()) {

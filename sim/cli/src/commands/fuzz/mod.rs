@@ -55,7 +55,7 @@ pub(crate) use self::subject::{SubjectArgs, pace_notice};
 use super::kubernetes;
 use crate::options::changes::{Changes, length};
 use crate::options::invocation::Invocation;
-use crate::options::kafka_jars::with_jars;
+use crate::options::kafka_jars::{check_expectations, with_jars};
 use crate::options::{gate, plan, settle};
 use crate::{Exit, Failure, campaign as threads, guests, input, output};
 
@@ -238,6 +238,9 @@ fn request(
     }
     let Subject { scenario, configuration, options, given_settings, implied, notice } =
         Subject::choose((args, more), profile, scenario, &censuses, gates, invocation)?;
+    if is_hosted(&scenario) {
+        check_expectations(&Swarm { base: scenario.clone(), profile, configuration }.world(0))?;
+    }
     if args.keep_schedule && scenario.faults.is_empty() {
         let why = "has no `schedule.steps` or `schedule.faults` to keep; pass a runbook with --scenario";
         return Err(Failure::Input(format!("--keep-schedule: {} {why}", scenario.name)));

@@ -106,6 +106,7 @@ pub(crate) fn run(args: &RunArgs, live: &LiveArgs, invocation: &Invocation) -> R
         advice::print_remarks(&scenario, &chosen.reported, &mut notes)?;
     }
     invocation.jars.host(&mut scenario)?;
+    crate::options::kafka_jars::check_expectations(&scenario)?;
     let seeds = args.flags.seeds(&scenario);
     let plan = Plan::new(scenario, seeds);
     invocation.jars.start(&plan.scenario, &plan.schedule, 1)?;

@@ -23,7 +23,9 @@ use faultline_report::result::gates::Gates;
 use faultline_report::text::command::command;
 use faultline_report::text::{self, details};
 use faultline_scenario::applications::Served;
+use faultline_scenario::expect::Expect;
 use faultline_scenario::nearest::{self, after_hint};
+use faultline_scenario::{Scenario, library};
 use faultline_types::time::Instant;
 use serde_json::{Value, json};
 
@@ -89,7 +91,11 @@ fn choose(args: &ServeArgs, options: &SessionOptions, invocation: &Invocation) -
     let mut chosen =
         args.cluster.choose_with_wan(args.scenario.as_deref(), default, args.cut.cut.is_some(), invocation)?;
     crate::guests::refuse(&chosen.scenario, "serve", "its clients run outside the simulation; use `run`")?;
-    // Expectations are dropped in any case, so the cut's remark about them is not wanted.
+    let drops_faults = args.no_faults || is_test && !args.cut.is_given(invocation);
+    if args.scenario.as_ref().is_some_and(|name| Path::new(name).is_file()) {
+        refuse_expectations(&chosen.scenario, drops_faults || args.cut.is_given(invocation))?;
+    }
+    // The remaining expectations are dropped in any case, so the cut's remark about them is not wanted.
     let mut scenario = args.cut.apply(chosen.scenario, &mut Vec::new(), invocation)?;
     if !invocation.policy.invariants().is_empty() {
         crate::options::changes::Changes::default()
@@ -97,10 +103,14 @@ fn choose(args: &ServeArgs, options: &SessionOptions, invocation: &Invocation) -
             .apply(&mut scenario)
             .map_err(Failure::Input)?;
     }
-    if args.no_faults || is_test && !args.cut.is_given(invocation) {
+    if drops_faults {
         (scenario.faults, scenario.chaos, scenario.rollback) = Default::default();
     }
     let mut served = scenario.for_applications(args.seed).map_err(Failure::Input)?;
+    if served.schedule.faults.is_empty() && !scenario.faults.is_empty() {
+        let why = "all its faults target simulated clients; choose others with --cut or --fault, or pass --no-faults";
+        return Err(Failure::Input(format!("CANNOT JUDGE  `{}`: {why}", scenario.name)));
+    }
     topics::add(&mut served.scenario, &options.topic, "--topic")?;
     if is_plain_built_in(args, options, invocation) && !chosen.words.iter().any(|word| word.contains(REBALANCE_DELAY)) {
         // Kafka's sample configuration, its containers and the embedded brokers all do the same.
@@ -111,6 +121,33 @@ fn choose(args: &ServeArgs, options: &SessionOptions, invocation: &Invocation) -
     chosen.remarks.extend(served.remarks.iter().cloned());
     chosen.remarks.iter().filter(|_| !args.quiet).for_each(output::print_stderr);
     Ok(served)
+}
+
+/// Refuses the user's own objectives, which a session would drop. Every session checks losses and recovery, and what a
+/// file has inherited from a built-in scenario is about that scenario's simulated clients.
+fn refuse_expectations(scenario: &Scenario, replaces_faults: bool) -> Result<(), Failure> {
+    let objectives = |scenario: &Scenario| {
+        let of_cluster = |id| {
+            let Expect { throughout, totals, checks, guests, .. } = scenario.seen_from(id).expect;
+            Expect { throughout, totals, checks, guests, ..Expect::default() }
+        };
+        Vec::from_iter(scenario.cluster_ids().map(of_cluster).filter(|expect| *expect != Expect::default()))
+    };
+    let mut remaining = scenario.clone();
+    if replaces_faults {
+        remaining.drop_schedule_expectations();
+    }
+
+    let stated = objectives(scenario);
+    let mut built_in = library::list().iter().chain(library::defects()).filter_map(|entry| entry.scenario().ok());
+    if objectives(&remaining).is_empty() || built_in.any(|other| objectives(&other) == stated) {
+        return Ok(());
+    }
+    Err(Failure::Input(format!(
+        "CANNOT JUDGE  `{}` has expectations, which a session with real clients does not check. Serve a file without \
+         them, and set limits such as --max-outage instead.",
+        scenario.name
+    )))
 }
 
 /// Returns whether a built-in scenario takes the place of a test's embedded broker.

@@ -4,10 +4,10 @@ mod campaigns;
 mod selection;
 
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use clap::{Arg, ArgAction, value_parser};
+use faultline_analysis::checks::partial::{WHOLE_KAFKA, check_observable};
 use faultline_hosted::whole::Rejected;
 use faultline_hosted::{Fetching, Hosting, Jars, Needs, RELEASE};
 use faultline_jvm::jdk::Jdk;
@@ -71,8 +71,6 @@ pub(crate) struct KafkaJars {
     is_offline: bool,
     /// Whether the command runs many schedules.
     is_campaign: bool,
-    /// Whether an import, and not the user, has chosen whole Kafka for the scenario.
-    is_whole_implied: AtomicBool,
     hosting: OnceLock<Hosting>,
 }
 
@@ -183,22 +181,28 @@ impl KafkaJars {
     fn fetching(&self) -> Fetching {
         Fetching { is_offline: self.is_offline, progress: note }
     }
-}
 
-impl Drop for KafkaJars {
-    /// Warns of patches that the verdict says nothing about.
-    fn drop(&mut self) {
-        let (Some(jars), Some(hosting)) = (&self.jars, self.hosting.get()) else { return };
-        match hosting.unused_patches(jars).as_deref() {
-            Ok([]) => {}
-            Ok([first, others @ ..]) => {
+    /// Warns of the patches that the verdict says nothing about. If that is all of them, a pass is withdrawn.
+    pub(crate) fn check_patches(&self, exit: Exit, command: &str) -> Exit {
+        let (Some(jars), Some(hosting)) = (&self.jars, self.hosting.get()) else { return exit };
+        let (problem, is_untested) = match hosting.unused_patches(jars).as_deref() {
+            Ok([]) => return exit,
+            Ok(unused @ [first, others @ ..]) => {
                 let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
-                output::print_stderr(format_args!(
-                    "warning: patched, but never loaded and so not tested: {first}{more}"
-                ));
+                let outer_classes = jars.patches.iter().filter(|patch| !patch.contains('$')).count();
+                (format!("patched, but never loaded and so not tested: {first}{more}"), unused.len() == outer_classes)
             }
-            Err(error) => output::print_stderr(format_args!("warning: cannot check that the patches ran: {error}")),
+            Err(error) => (format!("cannot check that the patches ran: {error}"), true),
+        };
+
+        // The other commands run only parts of what was tested.
+        if is_untested && exit == Exit::Clean && ["run", "fuzz", "replay", "audit"].contains(&command) {
+            let advice = "The result above is that of the release. Choose a scenario or faults that reach the patch.";
+            output::print_stderr(format_args!("CANNOT JUDGE  {problem}. {advice}"));
+            return Exit::CANNOT_JUDGE;
         }
+        output::print_stderr(format_args!("warning: {problem}"));
+        exit
     }
 }
 
@@ -224,6 +228,11 @@ pub(crate) fn revise_assumptions(scenario: &mut Scenario, remarks: &mut Vec<Stri
         *rate = ASSUMED_RATE;
         remarks.push(format!("assumed: {ASSUMED_RATE} records/s, to keep Kafka's code fast (change with --rate)"));
     }
+}
+
+/// Refuses a scenario whose expectations whole Kafka cannot decide, since its run takes minutes.
+pub(crate) fn check_expectations(scenario: &Scenario) -> Result<(), Failure> {
+    if is_whole(scenario) { check_observable(scenario, WHOLE_KAFKA).map_err(Failure::Input) } else { Ok(()) }
 }
 
 /// Returns the enabled bugs that the hosted release does not have.

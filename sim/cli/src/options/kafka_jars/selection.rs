@@ -1,7 +1,5 @@
 //! Chooses between whole Kafka, which is the default, and the frozen adapters, which keep earlier uses working.
 
-use std::sync::atomic::Ordering::Relaxed;
-
 use faultline_hosted::{Jars, RELEASE};
 use faultline_report::hosted::{FLAG, is_whole, require_jars};
 use faultline_report::plan::Plan;
@@ -14,22 +12,29 @@ use crate::Failure;
 impl KafkaJars {
     /// Returns whether an import is meant for whole Kafka. `chosen` is the value of `--set kafka_code`.
     pub(crate) fn prepare_import(&self, chosen: Option<&str>) -> bool {
-        let Some(jars) = &self.jars else { return false };
-        self.is_whole_implied.store(chosen.is_none(), Relaxed);
-        match chosen {
-            Some(code) => code == "whole" || !jars.fit_adapters(),
-            None => !jars.fit_adapters() || find_jdk().is_ok(),
-        }
+        self.jars.as_ref().is_some_and(|jars| chosen.is_none_or(|code| code == "whole") || !jars.fit_adapters())
     }
 
     /// Makes the scenario run on the jars, and notes on standard error what that changes. Without jars, it checks that
     /// the scenario needs none.
     pub(crate) fn host(&self, scenario: &mut Scenario) -> Result<(), Failure> {
         // Generators leave out what cannot run, so any seed shows what is refused.
-        self.host_with(scenario, &|hosted| Plan::new(hosted.clone(), Seeds { start_up: 0, faults: 0 }).schedule)
+        let schedule_of = |hosted: &Scenario| Plan::new(hosted.clone(), Seeds { start_up: 0, faults: 0 }).schedule;
+        // The adapters run only two parts of Kafka, so their pass would not answer what the user has asked.
+        let is_undecided = !hosted::whole::asks_for_adapters(scenario) && !is_whole(scenario);
+        if let Some(jars) = self.jars.as_ref().filter(|_| is_undecided && scenario.cluster.has_kafka())
+            && let Some(why) = reason_for_adapters(scenario, jars, &schedule_of)
+        {
+            return Err(Failure::Input(format!(
+                "{FLAG}: whole Kafka cannot run, because {why}\n`--set kafka_code=both` runs only Kafka's controllers and \
+                 replication, among the models."
+            )));
+        }
+        self.host_with(scenario, &schedule_of)
     }
 
-    /// Does the same for a scenario whose schedule `schedule_of` returns.
+    /// Does the same for a scenario whose schedule `schedule_of` returns. A replay file cannot be changed to ask for the
+    /// adapters, so they run it if whole Kafka cannot.
     pub(crate) fn host_with(
         &self,
         scenario: &mut Scenario,
@@ -41,10 +46,11 @@ impl KafkaJars {
         }
 
         let asks_for_adapters = hosted::whole::asks_for_adapters(scenario);
-        let asks_for_whole = is_whole(scenario) && !self.is_whole_implied.load(Relaxed);
         let notes = if asks_for_adapters && jars.fit_adapters() {
             hosted::host(scenario, jars.hashes.clone())
-        } else if !asks_for_whole && let Some(why) = reason_for_adapters(scenario, jars, schedule_of) {
+        } else if !is_whole(scenario)
+            && let Some(why) = reason_for_adapters(scenario, jars, schedule_of)
+        {
             note(&format!("the adapters, frozen at Kafka {RELEASE}, run in place of whole Kafka, because {why}"));
             hosted::host(scenario, jars.hashes.clone())
         } else {
@@ -74,13 +80,13 @@ fn reason_for_adapters(
     if !jars.fit_adapters() {
         return None;
     }
+    let (mut whole, mut adapted) = (scenario.clone(), scenario.clone());
+    hosted::host(&mut adapted, jars.hashes.clone());
+    hosted::check(&adapted, &schedule_of(&adapted)).ok()?;
+
     if let Err(error) = find_jdk() {
         return error.to_string().lines().next().map(str::to_owned);
     }
-
-    let (mut whole, mut adapted) = (scenario.clone(), scenario.clone());
     hosted::whole::host(&mut whole, &jars.version, jars.hashes.clone());
-    let refusal = hosted::check(&whole, &schedule_of(&whole)).err()?;
-    hosted::host(&mut adapted, jars.hashes.clone());
-    hosted::check(&adapted, &schedule_of(&adapted)).is_ok().then_some(refusal)
+    hosted::check(&whole, &schedule_of(&whole)).err()
 }

@@ -23,8 +23,6 @@ use crate::text::{command, moment};
 
 /// Maximum number of candidate bugs to name; the rest are counted.
 const MAX_DEFECTS: usize = 3;
-/// The label of an expectation that was not observed, and does not fail the run.
-const UNMEASURED: &str = "warning, expectation not measurable";
 
 /// Returns the reports with the user's names for topics in their violations and notes.
 pub(crate) fn with_names(finished: &Finished, topics: &TopicNames) -> Vec<InvariantReport> {
@@ -68,27 +66,27 @@ pub(crate) fn findings(finished: &Finished, topics: &TopicNames) -> Vec<Finding>
     }
 
     for met in stated_expectations(results).filter(|met| !met.met) {
+        if !met.is_observable {
+            let text = format!("expectation not measurable: {}", met.what);
+            findings.push(Finding::new(Kind::Unobservable, text).harmless_if(!met.is_undecided()));
+            continue;
+        }
         let label = match (met.fails(), met.known) {
             (true, true) => "expectation not met",
             (true, false) => "expectation not measurable",
             (false, true) => "warning, expectation not met",
-            (false, false) => UNMEASURED,
+            (false, false) => "warning, expectation not measurable",
         };
         findings.push(Finding::new(Kind::Expectation, format!("{label}: {}", met.what)).harmless_if(!met.fails()));
     }
     findings
 }
 
-/// Returns whether a finding only says that an expectation was not observed.
-pub(crate) fn is_unmeasured(finding: &Finding) -> bool {
-    finding.kind == Kind::Expectation && finding.text.starts_with(UNMEASURED)
-}
-
 /// Words the expectations that stand for `--deny ID` like gates, and returns their results.
 pub(crate) fn name_denied(results: &CheckResults, findings: &mut [Finding]) -> Vec<StatedLimit> {
     let mut places = Vec::from_iter((0..findings.len()).filter(|index| findings[*index].kind == Kind::Expectation));
     let mut denied = Vec::new();
-    for check in stated_expectations(results) {
+    for check in stated_expectations(results).filter(|check| check.is_observable) {
         // Each unmet expectation has one finding, in the same order.
         let place = if check.met { None } else { Some(places.remove(0)) };
         let Some(kind) = Kind::ALL.iter().find(|kind| check.name.strip_prefix("checks.") == Some(kind.id())) else {
