@@ -8,7 +8,7 @@ use crate::common::{LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, l
 const SOUND: &str = "default.replication.factor=3\nmin.insync.replicas=2\n";
 
 fn audit(directory: &Path, flags: &str, status: i32) -> String {
-    let command = format!("audit --seeds 1 --check --goal-only {LIGHT_AUDIT} {SHORT_RECOVERY} {ONE_KILL} {flags}");
+    let command = format!("audit --seeds 1 --goal-only {LIGHT_AUDIT} {SHORT_RECOVERY} {ONE_KILL} {flags}");
     assert_exit(&sim_line(directory, &command), status)
 }
 
@@ -55,7 +55,7 @@ fn a_factor_that_was_raised_to_the_min_isr_decides_no_verdict() {
     write_nodes(dir.path(), "k", "min.insync.replicas=2\n");
     let flags = "--cluster k --kafka-version 3.6.2";
 
-    let report = audit(dir.path(), flags, 1);
+    let report = audit(dir.path(), flags, 2);
     assert!(report.starts_with("CANNOT JUDGE  k/k1.properties:5: the topics' replication factor"), "{report}");
     assert_contains(&report, &["rejects every acks=all write before Kafka 3.7", "--replication-factor N"]);
     assert!(!report.contains("assumed to have the brokers' defaults"), "{report}");

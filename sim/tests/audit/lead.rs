@@ -12,7 +12,7 @@ const SOUND: &str = "default.replication.factor=3\nmin.insync.replicas=2\n";
 const SITE: &str = "The goal also covers a failed site, and the whole cluster goes offline with the only site";
 
 fn audit(directory: &Path, flags: &str, status: i32) -> String {
-    let command = format!("audit --seeds 1 --check --partitions 2 {LIGHT_AUDIT} {SHORT_RECOVERY} {flags}");
+    let command = format!("audit --seeds 1 --partitions 2 {LIGHT_AUDIT} {SHORT_RECOVERY} {flags}");
     assert_exit(&sim_line(directory, &command), status)
 }
 
@@ -132,7 +132,7 @@ fn the_first_line_is_about_the_larger_cluster() {
     let racks = ["ams", "bru", "cph"];
     write_nodes(dir.path(), "stretch", &racks, "default.replication.factor=3\nmin.insync.replicas=${MIN_ISR}");
     let flags = format!("--cluster metrics stretch --goal-only {ONE_KILL}");
-    let report = audit(dir.path(), &flags, 1);
+    let report = audit(dir.path(), &flags, 2);
     let first = report.lines().next().unwrap();
     assert!(first.starts_with("CANNOT JUDGE  stretch: "), "{report}");
     assert_contains(first, &["is a placeholder", "The goal is missed in any case, by metrics: "]);
@@ -151,7 +151,7 @@ fn the_version_is_asked_for_if_it_decides_which_min_isr_applies() {
     {
         let dir = test_dir();
         write_roles(dir.path(), of_brokers, of_controller);
-        let report = audit(dir.path(), &flags, 1);
+        let report = audit(dir.path(), &flags, 2);
         assert!(report.starts_with("CANNOT JUDGE  conf/"), "{report}");
         assert_contains(&report, &["the Kafka version decides `min.insync.replicas`", "--kafka-version '<VERSION>'"]);
         let (answer, _) = report.split_once("What next").unwrap();
@@ -170,7 +170,7 @@ fn the_version_is_asked_for_if_it_decides_which_min_isr_applies() {
 fn a_recent_version_leaves_one_question_about_the_brokers_min_isr() {
     let dir = test_dir();
     write_roles(dir.path(), "min.insync.replicas=3", "");
-    let report = audit(dir.path(), &format!("--cluster conf --goal-only {ONE_KILL} --kafka-version 4.1.1"), 1);
+    let report = audit(dir.path(), &format!("--cluster conf --goal-only {ONE_KILL} --kafka-version 4.1.1"), 2);
     assert!(report.starts_with("CANNOT JUDGE  conf/b1.properties:6: the version that created the cluster"), "{report}");
     assert!(!first_block(&report).contains("b2.properties") && !report.contains("not imported"), "{report}");
 }

@@ -19,7 +19,10 @@ fn json(dir: &Path, args: &[&str]) -> Vec<Value> {
     let line =
         format!("audit --seeds 0..1 --format json --partitions 2 --rate 2 {LONG_POLLS} --set phases.quiet_hold=2s");
     let output = sim(dir, &[&Vec::from_iter(line.split(' ')), args].concat());
-    parse_lines(&assert_exit(&output, 0))
+    let lines = parse_lines(&text(&output));
+    let is_met = lines.iter().any(|line| line["type"] == "audit" && line["goal_met"] == true);
+    assert_exit(&output, i32::from(!is_met));
+    lines
 }
 
 fn line<'a>(lines: &'a [Value], kind: &str) -> Option<&'a Value> {

@@ -68,7 +68,7 @@ fn ends_in_a_plan_for_the_imported_cluster(mode: Mode, brokers: u32) {
         (Mode::Kraft, 3) => 8,
         (Mode::Kraft, _) => 15,
     };
-    let flags = format!("--deny split-brain --seeds {seed}..{} --out found", seed + 1);
+    let flags = format!("--deny split-brain --fault-budget none --seeds {seed}..{} --out found", seed + 1);
     let campaign = assert_exit(&follow(dir, &imported, ("fuzz", ""), &flags), 1);
     let found = line_with(&campaign, &["--real-hosts"]).split(' ').find(|word| word.ends_with(".flt")).unwrap();
     let reduced = replay::file::read(&dir.join(found)).unwrap().scenario;

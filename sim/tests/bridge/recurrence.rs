@@ -83,7 +83,7 @@ fn a_handover_between_two_polls_does_not_rule_a_split_brain_out() {
 
 #[test]
 fn controllers_that_were_not_asked_are_neither_counted_nor_compared() {
-    let report = assert_answer(&text(UNASKED), 0, "DEGRADED  the number of active controllers was not observed");
+    let report = assert_answer(&text(UNASKED), 2, "CANNOT JUDGE  the number of active controllers was not observed");
     assert!(!report.contains("ActiveControllerCount") && report.contains("1 controller election,"), "{report}");
     let (_, table) = bridge("compare", &text(UNASKED), &["--seeds", "0..2"]);
     assert!(line(&table, "several active controllers").contains("not observed, and not compared"), "{table}");
@@ -139,11 +139,11 @@ fn a_loss_is_reproduced_and_is_not_ruled_out_without_the_logs() {
 
 #[test]
 fn a_failure_that_real_hosts_cannot_show_does_not_pass() {
-    let report = assert_answer(&expecting(SPLIT_BRAIN, "R-TRUNC-BELOW-HW", |yaml| yaml), 0, "not observable: ");
-    line(&report, "DEGRADED  ");
+    let report = assert_answer(&expecting(SPLIT_BRAIN, "R-TRUNC-BELOW-HW", |yaml| yaml), 2, "not observable: ");
+    line(&report, "CANNOT JUDGE  ");
     let limited =
         |yaml: String| yaml.split("\nexpect:").next().unwrap_or_default().to_owned() + "\nexpect: {truncations: 0}";
-    let report = assert_answer(&expecting(SPLIT_BRAIN, "totals.truncations", limited), 0, "not observable: ");
+    let report = assert_answer(&expecting(SPLIT_BRAIN, "totals.truncations", limited), 2, "not observable: ");
     line(&report, "0 of 1 expectation met");
 }
 

@@ -41,7 +41,7 @@ fn the_documented_pair_of_modes_has_the_same_voters_and_guarantees() {
 #[test]
 fn vary_runs_each_value_on_the_same_seeds_and_agrees_with_run() {
     let common = format!("three-zones --cut 40s --cut-site zone-a {SMALL}");
-    let lines = json_lines(&format!("compare {common} --vary acks=all,1 --seeds 3..8"));
+    let lines = json_lines(&format!("compare {common} --vary acks=all,1 --allow lost-records --seeds 3..8"));
     let variants: Vec<&Value> = lines.iter().filter(|line| line["type"] == "variant").collect();
     let [safe, lossy] = variants[..] else { panic!("{lines:?}") };
     assert_eq!((&safe["name"], &safe["worst"]["lost_records"]), (&"acks=all".into(), &0.into()));

@@ -24,7 +24,7 @@ workload:
   consumers: []
 phases: {faults: 10s}
 ";
-const FAILING: &str = "fuzz small.yaml --seeds 4 --max-outage 1s --jobs 1 --out out";
+const FAILING: &str = "fuzz small.yaml --fault-budget none --seeds 4 --max-outage 1s --jobs 1 --out out";
 
 struct Campaign(tempfile::TempDir);
 
@@ -68,7 +68,7 @@ impl Campaign {
     #[track_caller]
     fn assert_files_are_not_green(&self, reason: &str) {
         let summary = self.json();
-        assert_eq!([&summary["status"], &summary["complete"]], [&Value::Null, &json!(false)]);
+        assert_eq!([&summary["status"], &summary["complete"]], [&json!("cannot-judge"), &json!(false)]);
         assert_contains(self.read("junit.xml").lines().nth(1).unwrap(), &["<testsuites", "errors=\"1\""]);
         assert_contains(&self.read("junit.xml"), &[reason]);
         assert_contains(&self.read("out/index.html"), &["\"verdict\":\"CANNOT JUDGE", reason, "\"clean\":false"]);
@@ -88,7 +88,7 @@ fn send(signal: &str, child: &Child) {
 
 #[test]
 fn an_interrupted_campaign_passes_in_no_format() {
-    for line in ["survey small.yaml --seeds 100000", "fuzz small.yaml --profile clock --for 1h --max-lost 0"] {
+    for line in ["survey small.yaml --seeds 100000", "fuzz small.yaml --fault-budget none --profile clock --for 1h --max-lost 0"] {
         let campaign = Campaign::new();
         let text =
             assert_exit(&campaign.interrupt(&format!("{line} --jobs 1 --out out --annotate github"), "-TERM"), 143);
@@ -113,7 +113,7 @@ fn a_campaign_that_does_not_start_leaves_no_earlier_green_report() {
         let campaign = Campaign::new();
         assert_exit(&campaign.run("survey small.yaml --seeds 1"), 0);
         assert_exit(&campaign.run(line), 2);
-        assert_eq!([&campaign.json()["status"], &campaign.json()["complete"]], [&Value::Null, &json!(false)]);
+        assert_eq!([&campaign.json()["status"], &campaign.json()["complete"]], [&json!("cannot-judge"), &json!(false)]);
         assert_contains(&campaign.read("junit.xml"), &["errors=\"1\"", "did not start"]);
     }
 }
@@ -123,7 +123,7 @@ fn a_campaign_that_an_error_ends_passes_in_no_format() {
     let campaign = Campaign::new();
     // The search stores its corpus there after the first generation.
     write(campaign.0.path(), "out/corpus", "");
-    let text = assert_exit(&campaign.run("fuzz small.yaml --profile clock --strategy guided --out out"), 2);
+    let text = assert_exit(&campaign.run("fuzz small.yaml --fault-budget none --profile clock --strategy guided --out out"), 2);
     assert!(text.starts_with("CANNOT JUDGE  "), "{text}");
     campaign.assert_files_are_not_green("was ended by an error after ");
 }

@@ -130,7 +130,7 @@ fn a_known_violation_is_counted_and_other_violations_still_fail() {
     let (code, report_text) = run(&[]);
     assert_eq!(code, Some(1));
     assert!(report_text.contains("Impact     DATA LOSS: R-NO-FULL-TRUNCATION violated"), "{report_text}");
-    let (code, report_text) = run(&["--known-violation", "R-NO-FULL-TRUNCATION"]);
+    let (code, report_text) = run(&["--known-violation", "R-NO-FULL-TRUNCATION", "--allow", "lost-records"]);
     assert_eq!(code, Some(0), "{report_text}");
     assert_contains(&report_text, &["the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "]);
     // The replay file stores the known violations.
@@ -326,7 +326,7 @@ fn every_command_that_takes_a_cluster_names_the_setting_to_fix() {
         "run --duration 1s --rate 1",
         "run --duration 1s --rate 1 --format json --no-observations",
         "survey --seeds 1 --duration 1s --rate 1",
-        "fuzz --seeds 1 --duration 1s --rate 1 --json fuzz.json",
+        "fuzz --fault-budget none --seeds 1 --duration 1s --rate 1 --json fuzz.json",
     ] {
         let output = sim(dir.path(), &[&typed.split(' ').collect::<Vec<_>>()[..], &own].concat());
         let printed = all_output(&output);

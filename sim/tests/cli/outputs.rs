@@ -35,7 +35,7 @@ const FILES: [(&str, &str, &str, &str); 22] = [
     ("shrink", "--scenario mine.yaml --seed 0 --max-outage 1s --runs 2", "base.yaml", "out"),
     ("audit", "mine.yaml --seeds 1 --goal-only --survive controller-killed", "mine.yaml", "page out junit"),
     ("fuzz", "mine.yaml --seeds 0..1", "mine.yaml", "json junit"),
-    ("fuzz", "--cluster conf --seeds 0..1", "conf/server.properties", "json"),
+    ("fuzz", "--cluster conf --fault-budget none --seeds 0..1", "conf/server.properties", "json"),
     ("survey", "mine.yaml --seeds 0..1", "mine.yaml", "json junit"),
     ("merge", "shard --out merged", "shard/results.jsonl shard/campaign.json", "json junit"),
     ("compare", "mine.yaml base.yaml --seeds 0..1", "mine.yaml base.yaml", "page"),
@@ -208,7 +208,9 @@ fn a_file_in_an_output_directory_replaces_neither_an_input_nor_a_link() {
             let is_changed = fs::read(dir.join(target)).unwrap() != before;
             assert!(link.is_symlink() && is_changed == (target != input), "{name} {target}: {}", all_output(&output));
             if target == input {
-                assert_refused(&output, "would overwrite the input file");
+                // The audit's missed goal outranks the error.
+                assert_exit(&output, if name == "audit" { 1 } else { 2 });
+                assert_contains(&errors(&output), &["would overwrite the input file"]);
             }
         }
     }
@@ -266,12 +268,12 @@ fn earlier_outputs_in_a_searched_directory_can_be_replaced() {
     write(dir.path(), "server.properties", BROKER);
     for line in [
         "import . -o cluster.yaml",
-        "fuzz --cluster . --seeds 0..1 --json out.json --junit out.xml --out campaign",
+        "fuzz --cluster . --fault-budget none --seeds 0..1 --json out.json --junit out.xml --out campaign",
         "audit --cluster . --seeds 1 --goal-only --page audit.html --out better.yaml --plan-dir plans",
     ] {
         for _ in 0..2 {
             let output = sim_line(dir.path(), line);
-            assert_exit(&output, 0);
+            assert_exit(&output, line.starts_with("audit").into());
             assert!(!all_output(&output).contains("of ./cluster.yaml"), "{}", all_output(&output));
         }
     }

@@ -25,7 +25,7 @@ const OUTPUTS: [(&str, &str, &str); 11] = [
     ("run", "--duration 2s --rate 1", "record result"),
     ("report", "--duration 2s --rate 1", "out"),
     ("audit", "--seeds 1 --goal-only --survive broker-killed", "page out"),
-    ("fuzz", "--seeds 0..1", "json junit"),
+    ("fuzz", "--fault-budget none --seeds 0..1", "json junit"),
     ("survey", "--seeds 0..1 --duration 2s --rate 1", "json junit"),
     ("compare", "--vary linger.ms=1,2 --seeds 0..1 --duration 2s --rate 1", "page"),
     ("outcomes", "--seeds 0..1 --cut 5s", "page"),

@@ -11,8 +11,6 @@ use sim::run::Simulator;
 use super::release::{Directory, assert_has};
 
 const NOTICE: &str = "This run differs from the recording";
-/// Exit status of a replay that differs from its recording.
-const DIVERGED: i32 = 3;
 const LOSS: Option<&str> = Some("expect.permitted_losses");
 const ODDS: &str = "--futures 1 --moments 2 --refine 0 --jobs 1";
 
@@ -36,8 +34,7 @@ fn check_recordings(release: &str, files: &[(&str, Option<&str>)]) {
         let record = replay::file::read(&directory.path(file)).unwrap();
         // The runs of the latest release repeat exactly until a model changes.
         let is_same = matches!(player::replay(&record, &Simulator), Ok(Verdict::Same { .. }));
-        let status = if is_same { violation.is_some().into() } else { DIVERGED };
-        let line = directory.line(&format!("replay {file}"), status, "replay");
+        let line = directory.line(&format!("replay {file}"), violation.is_some().into(), "replay");
         assert_eq!(line["same"], is_same, "{file}");
         assert_eq!(line["recorded_violation"], json!(violation), "{file}");
         assert_eq!(line["violation"], json!(violation), "{file}");
@@ -77,7 +74,7 @@ impl Recording<'_> {
             assert_has(&self.sim("explain", "--jobs 1", status), &[verdict.split_once("  ").unwrap().1]);
         }
         assert_has(&self.sim("diff", self.file, 0), &["They are the same run"]);
-        assert_has(&self.sim("replay", "--at 0s", if self.is_same { 0 } else { DIVERGED }), &["controller"]);
+        assert_has(&self.sim("replay", "--at 0s", 0), &["controller"]);
     }
 
     fn check_searches(&self) {
@@ -229,13 +226,13 @@ fn shrink_names_the_field_that_a_scenario_file_rejects() {
 #[test]
 fn a_failure_that_is_gone_is_reported_with_the_build_that_has_it() {
     let directory = with_changed_loss(|record| record.schedule.faults.clear());
-    for (command, status) in [("replay", DIVERGED), ("report", 0), ("explain", 2), ("shrink", 1), ("odds", 2)] {
+    for (command, status) in [("replay", 0), ("report", 0), ("explain", 2), ("shrink", 1), ("odds", 2)] {
         let printed = directory.sim(&format!("{command} loss.flt"), &[status]);
         assert_has(&printed, &[NOTICE, "permitted_losses", "no invariant or expectation failed", "check out 83fc46e"]);
     }
     for flags in ["--until 1s", "--step"] {
         let command = format!("replay loss.flt {flags}");
-        assert_has(&directory.sim(&command, &[DIVERGED]), &[NOTICE, "check out 83fc46e", &command]);
+        assert_has(&directory.sim(&command, &[0]), &[NOTICE, "check out 83fc46e", &command]);
     }
 }
 

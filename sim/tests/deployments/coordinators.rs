@@ -163,7 +163,7 @@ fn a_verdict_that_only_the_assumed_rate_decides_is_a_doubt() {
     let dir = test_dir();
     write_cluster(dir.path(), OFFSETS, "", &[5 * GB]);
     for (flags, verdict, status) in [
-        ("", "CANNOT JUDGE", 1),
+        ("", "CANNOT JUDGE", 2),
         ("--set disk.bandwidth=40MB/s", "UNSAFE", 1),
         ("--set start.recovery_rate=1GB/s", "SAFE", 0),
         ("--max-read-outage 5s", "UNSAFE", 1),

@@ -125,7 +125,7 @@ fn a_listing_whose_command_leaves_topics_out_is_not_safe_and_gains_no_invented_t
     let listing = std::fs::read_to_string(dir.path().join("conf/topics.txt")).unwrap();
     for filter in ["--topic __consumer_offsets", "| grep offsets"] {
         write(dir.path(), "conf/topics.txt", format!("$ kafka-topics.sh --describe {filter}\n{listing}"));
-        let answer = check(dir.path(), &["stop broker4"], 1);
+        let answer = check(dir.path(), &["stop broker4"], 2);
         assert_contains(answer["headline"].as_str().unwrap(), &["topics.txt:1: this command lists only some topics"]);
     }
 }
@@ -135,7 +135,7 @@ fn an_unsafe_stop_is_a_finding_of_a_run_and_misses_the_goal_of_a_rolling_restart
     let dir = test_dir();
     write_cluster(dir.path(), &[HEALTHY, ("pair", "", "Leader: 1 Replicas: 1,4 Isr: 1,4")]);
     let run = ["run", "--cluster=conf", "--rate=4", "--fault=restart broker4", "--fault=delay broker2 1ms for 1s"];
-    assert_contains(&assert_exit(&sim(dir.path(), &run), 0), &["DEGRADED", "planned stop took pair-0 out of service"]);
+    assert_contains(&assert_exit(&sim(dir.path(), &run), 1), &["FAIL", "planned stop took pair-0 out of service"]);
     let audit = "audit --cluster conf --survive rolling-restart --goal-only --seeds 1 --rate 2 --check";
     assert_contains(&assert_exit(&sim_line(dir.path(), audit), 1), &["GOAL MISSED", "pair-0"]);
 }
@@ -176,7 +176,7 @@ fn overlapping_stops_and_a_stopped_voter_count() {
 fn unknown_replicas_that_may_be_too_few_leave_the_verdict_open() {
     let dir = test_dir();
     write_cluster(dir.path(), &[("orders", "", "Leader: 1 Replicas: 1,2,3 Isr: 1,2,3")]);
-    let line = check(dir.path(), &["stop broker3 broker4"], 1);
+    let line = check(dir.path(), &["stop broker3 broker4"], 2);
     assert_eq!(line["verdict"], "CANNOT JUDGE", "{line}");
     assert_contains(line["headline"].as_str().unwrap(), &["__consumer_offsets"]);
 }
@@ -217,12 +217,12 @@ fn a_listing_is_checked_by_itself_and_next_to_another_cluster() {
     let dir = test_dir();
     let heading = "Topic: t PartitionCount: 1 ReplicationFactor: 2 Configs:\nTopic: t Partition: 0";
     write(dir.path(), "t.txt", format!("{heading} Leader: 1001 Replicas: 1001,1002 Isr: 1001\n"));
-    let stop = |files: &str, broker: &str| {
+    let stop = |files: &str, broker: &str, status| {
         let words = ["run", "--fault", &format!("stop {broker}"), "--cluster"].map(str::to_owned);
-        assert_exit(&sim(dir.path(), &Vec::from_iter(words.iter().map(String::as_str).chain(files.split(' ')))), 1)
+        assert_exit(&sim(dir.path(), &Vec::from_iter(words.iter().map(String::as_str).chain(files.split(' ')))), status)
     };
-    assert!(stop("t.txt", "broker1001").starts_with("UNSAFE  Stopping broker 1001 leaves 1 partition offline"));
-    let open = stop("t.txt", "broker1002");
+    assert!(stop("t.txt", "broker1001", 1).starts_with("UNSAFE  Stopping broker 1001 leaves 1 partition offline"));
+    let open = stop("t.txt", "broker1002", 2);
     assert!(open.starts_with("CANNOT JUDGE") && !open.contains("zone") && !open.contains("Margin"), "{open}");
 
     let broker = |id: u16, ensemble: &str| {
@@ -232,7 +232,7 @@ fn a_listing_is_checked_by_itself_and_next_to_another_cluster() {
     };
     let servers = "services:\n  a: {image: zookeeper}\n  b: {image: zookeeper}\n";
     write(dir.path(), "compose.yaml", [servers, &broker(1001, "a"), &broker(1002, "a"), &broker(8, "b")].concat());
-    assert!(stop("compose.yaml t.txt", "broker1001").starts_with("UNSAFE"));
+    assert!(stop("compose.yaml t.txt", "broker1001", 1).starts_with("UNSAFE"));
 }
 
 #[test]

@@ -154,7 +154,7 @@ fn the_fix_of_a_check_follows_the_verdict_of_the_run_and_names_the_limits_that_i
     let all = "Leader: 1 Replicas: 1,2,3 Isr: 1,2,3";
     write_cluster(dir.path(), &[HEALTHY, ("payments", "min.insync.replicas=3", all)]);
     let text = ask(dir.path(), &format!("{LISTING} --max-lost 0"), &["stop broker1 for 10s"], "1", 1);
-    assert!(position(&text, "  Simulated  ") < position(&text, "  Fix "), "{text}");
+    assert!(position(&text, "  Check      UNSAFE") < position(&text, "  Fix "), "{text}");
     assert!(!text.contains("still misses"), "{text}");
 
     // The failover after the kill takes seconds with any min ISR.
@@ -195,7 +195,7 @@ fn more_replicas_of_the_offsets_are_not_priced_as_an_outage_of_the_offsets() {
     let dir = test_dir();
     let scenario = TWO_BROKERS.replace("consumers: []", "consumers: [{host: z1}]");
     write(dir.path(), "two.yaml", scenario.split_once("start: ").unwrap().0);
-    let text = ask(dir.path(), "two.yaml --set min.insync.replicas=2", &["stop broker1"], "9", 0);
+    let text = ask(dir.path(), "two.yaml --set min.insync.replicas=2", &["stop broker1"], "9", 1);
     assert!(text.contains("3 on topic __consumer_offsets") && !text.contains("After this"), "{text}");
 }
 

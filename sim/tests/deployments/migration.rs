@@ -188,8 +188,8 @@ fn an_only_replica_on_ephemeral_storage_passes_no_restart() {
 fn a_cluster_of_unknown_version_cannot_be_judged() {
     let dir = test_dir();
     write(dir.path(), "kafka.yaml", STRIMZI.replace("    version: 3.8.0\n", ""));
-    let line = "audit --migration --cluster kafka.yaml --seeds 1 --goal-only --survive rolling-restart --check";
-    let printed = assert_exit(&sim_line(dir.path(), line), 1);
+    let line = "audit --migration --cluster kafka.yaml --seeds 1 --goal-only --survive rolling-restart";
+    let printed = assert_exit(&sim_line(dir.path(), line), 2);
     assert!(
         printed.starts_with("CANNOT JUDGE  only Kafka 3.6 to 3.9") && printed.contains("--kafka-version"),
         "{printed}"
@@ -297,14 +297,14 @@ fn a_deposed_controllers_request_may_arrive_after_the_copy() {
     // The brokers have the ids below those of the KRaft controllers.
     let is_late = |what: &Value| what["kind"] == "control_request" && what["controller"].as_u64() < Some(100);
     let observations =
-        after_the_copy(include_str!("../data/runs/request-after-copy.yaml"), "--seed 1294 --start-up-seed 180");
+        after_the_copy(include_str!("../data/runs/request-after-copy.yaml"), "--seed 1294 --start-up-seed 180 --allow unsafe-stop");
     assert!(observations.iter().any(|what| is_late(what) && what["applied"] == true));
 }
 
 #[test]
 fn a_late_full_request_does_harm_only_with_its_known_bug() {
     let scenario = include_str!("../data/runs/late-full-request.yaml");
-    let seeds = "--seed 4055 --start-up-seed 506";
+    let seeds = "--seed 4055 --start-up-seed 506 --allow lost-records,unsafe-stop";
     run(scenario, seeds, 0);
     let with_bug = scenario.replace("  kafka:\n", "  kafka:\n    defects: [late-update-metadata]\n");
     assert_contains(&run(&with_bug, &format!("{seeds} -v"), 1), &["L-METADATA-CONVERGES"]);
@@ -363,5 +363,5 @@ fn a_saved_import_without_a_version_gets_no_verdict() {
     );
     assert_exit(&sim_line(dir.path(), "import server.properties --brokers 3 --out cluster.yaml"), 0);
     let audit = "audit cluster.yaml --migration --seeds 1 --goal-only --survive rolling-restart --check";
-    assert!(assert_exit(&sim_line(dir.path(), audit), 1).starts_with("CANNOT JUDGE"));
+    assert!(assert_exit(&sim_line(dir.path(), audit), 2).starts_with("CANNOT JUDGE"));
 }

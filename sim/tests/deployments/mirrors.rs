@@ -82,7 +82,7 @@ fn a_failed_task_stays_down_unless_it_is_restarted_or_tolerates_errors() {
     assert_contains(&run("", 1), &["NO RECOVERY", "does not restart a failed task"]);
     assert_contains(&run("--set mirror.deployment.auto.restart=true", 0), &["and caught up", "autoRestart"]);
     assert_contains(
-        &run("--set mirror.errors.tolerance=all", 0),
+        &run("--set mirror.errors.tolerance=all", 1),
         &["of west (another cluster has a copy of each)", "errors.tolerance=all"],
     );
     assert_contains(&run("--set mirror.errors.tolerance=all --max-mirror-lag 1m", 1), &["dropped offset"]);
@@ -124,7 +124,7 @@ fn a_lag_that_ends_the_run_within_seconds_has_a_cause() {
 #[test]
 fn dropped_records_get_a_tested_fix() {
     let fix = working_fix(&format!("run {FILES} {FAILED_SENDS} --set mirror.errors.tolerance=all --deny lost-copies"));
-    assert_contains(&fix, &["delivery.timeout.ms", "lost copies"]);
+    assert_contains(&fix, &["delivery.timeout.ms", "lost records 24 -> 0"]);
 }
 
 #[test]

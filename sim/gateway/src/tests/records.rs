@@ -70,7 +70,7 @@ fn write_into_a_cut(acks: i16) -> (Rig, (i16, i64)) {
 fn acks_1_loses_records_at_an_isolated_leader_and_the_verdict_names_them() {
     let (mut rig, result) = write_into_a_cut(1);
     let verdict = rig.verdict();
-    assert_eq!((result, verdict.report.result.status()), ((0, 1), Status::Degraded));
+    assert_eq!((result, verdict.report.result.status()), ((0, 1), Status::Fail));
     assert_prints(&verdict, &["3 acknowledged records lost", "lost: orders-0 offsets 1 to 3", "Set acks=all"]);
     assert_eq!(verdict.json()["clients"][1]["lost"], 3);
 
@@ -163,7 +163,7 @@ fn a_commit_past_unread_records_is_reported_and_an_administrators_is_not() {
     rig.call(coordinator, 7, &commit(5, ""));
     assert_prints(
         &rig.verdict(),
-        &["DEGRADED  group billing skipped 3 records", "3 unread records committed", "Commit only the offset"],
+        &["FAIL  group billing skipped 3 records", "3 unread records committed", "Commit only the offset"],
     );
 }
 
@@ -218,10 +218,10 @@ fn an_invalid_fault_is_refused_with_what_would_be_valid() {
 #[test]
 fn a_session_that_missed_its_faults_or_had_no_client_does_not_pass() {
     let mut rig = Rig::with(KRAFT, "", u64::MAX);
-    assert_prints(&rig.verdict(), &["DEGRADED  no client connected"]);
+    assert_prints(&rig.verdict(), &["CANNOT JUDGE  no client connected"]);
     let leader = rig.create(LONDON, REPLICAS, &[]);
     rig.write(leader, -1, batch(&["a"]));
-    assert_prints(&rig.verdict(), &["DEGRADED  the session ended after 1.", "before 1 scheduled fault had begun"]);
+    assert_prints(&rig.verdict(), &["CANNOT JUDGE  the session ended after 1.", "before 1 scheduled fault had begun"]);
     let gated =
         Evaluation::of(rig.session.recording(), 0, &Limits { max_lost: Some(0), ..Limits::default() }.into()).unwrap();
     assert_prints(&gated, &["FAIL  the session ended before its first fault"]);

@@ -52,7 +52,7 @@ fn an_unclean_election_loses_records_that_the_verdict_blames_on_the_operator() {
         assert_eq!(rig.election(&elect(true).with_topic_partitions(None)), [0]);
         let leader = rig.connect(LONDON, 2);
         assert_eq!(rig.write(leader, -1, batch(&["c"])), (0, 0));
-        assert_prints(&rig.verdict(), &["DEGRADED", "2 acknowledged records lost", "operator", "override"]);
+        assert_prints(&rig.verdict(), &["FAIL", "2 acknowledged records lost", "operator", "override"]);
     }
 }
 
