@@ -95,6 +95,12 @@ fn several_pods_stop_together_only_with_their_feature_gate() {
 }
 
 #[test]
+fn an_unknown_update_strategy_may_stop_all_pods() {
+    let files = [stateful_set("minReadySeconds: 60\n  updateStrategy: {type: Recreate}", PORT), listing()];
+    assert_verdict(&run(&files, &[ROLL]), "CANNOT JUDGE", &["kafka.yaml:8", "several pods stop together: UNSAFE"]);
+}
+
+#[test]
 fn the_wait_of_a_parallel_set_depends_on_the_version_of_kubernetes() {
     let files = [stateful_set("minReadySeconds: 30\n  podManagementPolicy: Parallel", PORT), listing()];
     let confirmed = "--set supervisor.brokers.min_ready=30s";

@@ -161,11 +161,9 @@ impl<'a> Section<'a> {
             Some(Some("RollingUpdate")) => timers.platform = Platform::StatefulSet,
             Some(_) => {
                 timers.platform = Platform::StatefulSet;
-                owner.unread(timers, "platform", field, "it is not a known strategy", "runs use `RollingUpdate`");
-                // A placeholder for the whole map may hold the parameters too.
-                if strategy.is_opaque() {
-                    self.unread_max_unavailable(timers, FIELD, pods);
-                }
+                owner.unread(timers, "platform", field, "it is not a known strategy", "runs roll all pods");
+                // It may stop all pods at once, as `Recreate` does.
+                return owner.unread_max_unavailable(timers, field, pods);
             }
         }
         if timers.platform != Platform::StatefulSet {
@@ -181,6 +179,17 @@ impl<'a> Section<'a> {
         if update.number("partition") != Some(0) {
             let why = "the pods below it are restarted as fast as it is lowered";
             update.unread(timers, "platform", "partition", why, "runs lower it to 0 at once");
+        }
+    }
+
+    /// Reads the `strategy` of a Deployment with this many pods. Any but `RollingUpdate` may stop them all at once.
+    pub(super) fn read_deployment_strategy(&self, timers: &mut Timers, pods: usize) {
+        let strategy = self.child("strategy");
+        let (owner, field) = if strategy.is_opaque() { (self, "strategy") } else { (&strategy, "type") };
+        if owner.get(field).is_some_and(|node| node.scalar() != Some("RollingUpdate")) {
+            timers.platform = Platform::StatefulSet;
+            owner.unread(timers, "platform", field, "its roll is not simulated", "runs roll all pods");
+            owner.unread_max_unavailable(timers, field, pods);
         }
     }
 

@@ -99,7 +99,9 @@ pub(crate) fn check_roll(timers: &Timers, place: Place<'_>, findings: &mut Findi
     if timers.grace == Span::ZERO {
         findings.warn(place, format!("{UNCLEAN_STOPS}, because of the pods' signal or hook"));
     }
-    if timers.platform == Platform::StatefulSet && timers.max_unavailable.is_some() {
+    // An unknown strategy has its own remark, and stops several pods without that gate.
+    let is_of_strategy = timers.unread.contains_key("platform") && !timers.keys.contains_key("max_unavailable");
+    if timers.platform == Platform::StatefulSet && timers.max_unavailable.is_some() && !is_of_strategy {
         findings.assume(place, "the feature gate MaxUnavailableStatefulSet is on, so several pods stop together");
     }
     if timers.platform == Platform::StatefulSet && timers.is_parallel && timers.min_ready > Span::ZERO {

@@ -118,14 +118,32 @@ fn an_update_strategy_is_read_or_left_open() {
         ("{rollingUpdate: {maxUnavailable: 50%}}", Platform::StatefulSet, Some(3), "max_unavailable"),
         ("{rollingUpdate: {maxUnavailable: $N}}", Platform::StatefulSet, Some(5), "max_unavailable"),
         ("{rollingUpdate: {partition: 2}}", Platform::StatefulSet, None, "platform"),
-        ("{type: $TYPE}", Platform::StatefulSet, None, "platform"),
+        ("{type: $TYPE}", Platform::StatefulSet, Some(5), "max_unavailable platform"),
+        (
+            "{type: Recreate, rollingUpdate: {maxUnavailable: 2}}",
+            Platform::StatefulSet,
+            Some(5),
+            "max_unavailable platform",
+        ),
     ] {
         let values = format!(
             "image: {{tag: 3.9.0}}\nkraft: {{enabled: true}}\nbroker: {{replicaCount: 5, updateStrategy: {strategy}}}"
         );
         let timers = timers(&import(&values), 100);
         assert_eq!((timers.platform, timers.max_unavailable), (platform, together), "{strategy}");
-        assert_eq!(String::from_iter(timers.unread.into_keys()), unread, "{strategy}");
+        assert_eq!(Vec::from_iter(timers.unread.into_keys()).join(" "), unread, "{strategy}");
+    }
+}
+
+#[test]
+fn a_deployment_may_recreate_all_its_pods_at_once() {
+    for (strategy, together) in [("RollingUpdate", None), ("Recreate", Some(3))] {
+        let imported = import(&format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: kafka}}\nspec:\n  replicas: 3\n  \
+             strategy: {{type: {strategy}}}\n  template: {{spec: {{containers: [{{image: confluentinc/cp-kafka:7.9.0, \
+             readinessProbe: {{tcpSocket: {{port: 9092}}}}, env: [{{name: KAFKA_ZOOKEEPER_CONNECT, value: zk}}]}}]}}}}\n"
+        ));
+        assert_eq!(timers(&imported, 1001).max_unavailable, together, "{strategy}");
     }
 }
 

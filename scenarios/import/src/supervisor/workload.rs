@@ -36,6 +36,8 @@ pub(crate) fn read(workload: &Node, index: usize, container: &Container, finding
         of_spec.read_strategy(&mut timers, container.replicas.count());
         of_spec.read_pod_management(&mut timers, "OrderedReady");
         of_spec.read_min_ready(&mut timers);
+    } else if workload.text("kind") == Some("Deployment") && container.replicas.count() > 1 {
+        of_spec.read_deployment_strategy(&mut timers, container.replicas.count());
     }
     of_pod.read_grace(&mut timers);
     of_container.read_lifecycle(&mut timers, "lifecycle");
