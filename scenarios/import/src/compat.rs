@@ -77,7 +77,7 @@ impl ImportedCluster {
 impl Note {
     pub(crate) fn assumption(&self) -> Option<Assumption> {
         let label = match self.kind {
-            NoteKind::Apart { .. } | NoteKind::Final(_) | NoteKind::DoubtedConnect => return None,
+            kind if !kind.is_printed() => return None,
             NoteKind::NotImported => NOT_IMPORTED,
             NoteKind::Unread(_) if !self.text.starts_with(LIMIT_PREFIX) => UNREAD,
             _ => "",

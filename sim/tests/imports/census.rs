@@ -36,6 +36,22 @@ fn the_scenario_file_keeps_the_evidence() {
 }
 
 #[test]
+fn a_scenario_that_is_shown_keeps_its_census() {
+    let directory = crate::common::test_dir();
+    let run = |args: &str| sim(directory.path(), &Vec::from_iter(args.split(' '))).unwrap();
+    let read = |text: &str| {
+        faultline_scenario::census::parse("shown.yaml", text, &|name| Err(format!("{name} is no base"))).unwrap()
+    };
+    for args in ["kafka.yaml internal.txt", "kafka.yaml shrunk-isr.txt --max-partitions 1", "msk.tf", "zk"] {
+        let source = import(args).yaml;
+        crate::common::write(directory.path(), "source.yaml", &source);
+        assert_eq!(read(&run("scenarios show source.yaml")), read(&source), "{args}");
+    }
+    assert!(run("scenarios show source.yaml").contains("no client file sets it"));
+    assert!(!run("scenarios show source.yaml --set acks=all").contains("no client file sets it"));
+}
+
+#[test]
 fn each_guess_is_settled_by_what_it_names() {
     let two_zones = "kafka.yaml zones-in-pairs.txt --set brokers.zone-1=0,1 --set brokers.zone-2=2,3";
     let voters = "--set site.zk1=eu-west-1a --set site.zk2=eu-west-1a --set site.zk3=eu-west-1b";

@@ -11,7 +11,8 @@ fn zookeeper(variable: &str, more: &str) -> Import {
     let compose = format!(
         "services:\n  z1: {{image: zookeeper, environment: {{{servers}}}}}\n  \
          z2: {{image: zookeeper, environment: {{{servers}, {variable}}}, {more}}}\n  \
-         k: {{image: confluentinc/cp-kafka, environment: {{KAFKA_ZOOKEEPER_CONNECT: z1}}}}\n"
+         k: {{image: confluentinc/cp-kafka, environment: \
+         {{KAFKA_ZOOKEEPER_CONNECT: z1, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1}}}}\n"
     );
     try_import(&[("compose.yml", &compose), ("zoo.cfg", "dataDir=/d\n")], &["compose.yml"]).unwrap()
 }
@@ -39,7 +40,7 @@ fn variables_that_change_the_quorum_are_listed_as_not_simulated() {
 #[test]
 fn other_unread_variables_are_reported() {
     zookeeper("ZOO_HEAP_SIZE: 1", "").reports("Ignored (not simulated): ZOO_HEAP_SIZE");
-    zookeeper("KAFKA_OPTS: -Dzookeeper.forceSync=no", "").reports("not imported: compose.yml:3: `KAFKA_OPTS`");
+    zookeeper("KAFKA_OPTS: -Dzookeeper.snapCount=9", "").reports("not imported: compose.yml:3: `KAFKA_OPTS`");
     zookeeper("ZOO_TICK_TIME: 500", "").reports("compose.yml:3: the ZooKeeper servers differ in `tickTime`");
     zookeeper("ZOO_TICK_TIME: 500", MOUNT).reports("`ZOO_TICK_TIME`: the settings come from the mounted file");
 }

@@ -23,6 +23,7 @@ mod terraform_owners;
 mod topics;
 mod undecided;
 mod unread;
+mod unusable;
 mod values;
 
 use std::path::Path;

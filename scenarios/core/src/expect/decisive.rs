@@ -11,7 +11,7 @@ pub struct DecisiveFindings(u32);
 
 impl DecisiveFindings {
     /// The ids, the gravest first: losses, harm that does not heal, and runs that did not test what they were to.
-    pub const IDS: [&str; 18] = [
+    pub const IDS: [&str; 19] = [
         "lost-records",
         "early-deletion",
         "skipped-records",
@@ -24,6 +24,7 @@ impl DecisiveFindings {
         "stopped-consumer",
         "stalled-consumer",
         "untested-faults",
+        "unusable-internal-topic",
         "no-clients",
         "unmeasured-client",
         "missed-faults",

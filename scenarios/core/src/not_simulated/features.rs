@@ -1,7 +1,7 @@
 //! The unsimulated features. A test checks that each property of Kafka is here, is simulated, or is known to be harmless.
 
 use super::When::{self, Below, Contains, CustomClass, Is, IsNot, Set, StartsWith};
-use super::{CONSTRAINTS, CORDONS, HIERARCHY, OBSERVERS, ORACLE, PLACEMENT};
+use super::{CONSTRAINTS, CORDONS, HIERARCHY, OBSERVERS, ORACLE, PLACEMENT, UNCLEAN_RECOVERY, WEAK_COMMITS};
 
 /// A property, the values that enable its feature, and the feature. A trailing `#` in a property stands for a number,
 /// as in `weight.3`.
@@ -34,8 +34,8 @@ pub(super) const OF_FAILOVER: &[Row] = &[
     // These formats carry neither leader epochs nor producer sequence numbers (KIP-98, KIP-101).
     ("log.message.format.version", StartsWith(&["0.8", "0.9", "0.10"]), "message formats before 0.11"),
     ("message.format.version", StartsWith(&["0.8", "0.9", "0.10"]), "message formats before 0.11"),
-    ("offsets.commit.required.acks", IsNot("-1"), "offset commits without acks=all"),
-    ("unclean.recovery.manager.enabled", TRUE, "unclean recovery"),
+    ("offsets.commit.required.acks", IsNot("-1"), WEAK_COMMITS),
+    ("unclean.recovery.manager.enabled", TRUE, UNCLEAN_RECOVERY),
     ("group.#", Set, HIERARCHY),
     ("weight.#", IsNot("1"), HIERARCHY),
     ("oraclePath", Set, ORACLE),

@@ -4,6 +4,7 @@
 //! matters during a failure, so a verdict must name them.
 
 mod features;
+mod unusable;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,6 +12,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use self::features::{OF_FAILOVER, OTHERS};
+pub use self::unusable::UnusableTopic;
 use crate::census::Fact;
 use crate::placement;
 use crate::scenario::Scenario;
@@ -60,6 +62,8 @@ pub const PLACEMENT: &str = "replica placement and observers";
 const HIERARCHY: &str = "hierarchical ZooKeeper quorums";
 const CORDONS: &str = "cordoned log directories";
 const ORACLE: &str = "ZooKeeper oracle quorum";
+const WEAK_COMMITS: &str = "offset commits without acks=all";
+const UNCLEAN_RECOVERY: &str = "unclean recovery";
 
 /// Returns the fact that an unsimulated setting decides, so that no verdict may rest on the simulated one.
 pub fn decided_fact(entry: &NotSimulated) -> Option<Fact> {
@@ -69,6 +73,8 @@ pub fn decided_fact(entry: &NotSimulated) -> Option<Fact> {
         PLACEMENT if of_clients.iter().any(|start| entry.setting.starts_with(start)) => Some(Fact::Placement),
         CORDONS => Some(Fact::Placement),
         HIERARCHY | ORACLE => Some(Fact::Quorum),
+        WEAK_COMMITS => Some(Fact::Acks),
+        UNCLEAN_RECOVERY => Some(Fact::UncleanElection),
         _ => None,
     }
 }
@@ -155,7 +161,8 @@ impl Scenario {
             topics.dedup();
             NotSimulated { setting: format!("{} of {}", entry.setting, first_few(&topics)), ..entry }
         });
-        self.not_simulated.iter().cloned().chain(of_brokers).chain(of_topics).collect()
+        let listed = self.not_simulated.iter().filter(|entry| !self.is_outdated(entry)).cloned();
+        listed.chain(of_brokers).chain(of_topics).collect()
     }
 
     /// Adds entries to [`Scenario::not_simulated`]. A setting that is listed already keeps its entry.

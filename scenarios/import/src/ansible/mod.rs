@@ -4,11 +4,12 @@
 //! - [`files`] loads the inventories and variable files, and [`inventory`] parses hosts and groups.
 //! - [`plays`] follows plays, roles and includes, [`tasks`] evaluates each task, and [`playbook_files`] collects the
 //!   configuration files that the tasks leave on the hosts.
-//! - [`jinja`] renders templates.
+//! - [`jinja`] renders templates, and [`ensemble`] configures the ZooKeeper servers.
 //!
 //! This module resolves each host's variables and builds its configuration: from the file that the tasks wrote, or else
 //! from a template, or else from variables that are named like properties.
 
+mod ensemble;
 pub(crate) mod files;
 pub(crate) mod inventory;
 pub(crate) mod jinja;
@@ -32,15 +33,15 @@ use self::playbook_files::TaskResults;
 use super::properties::Property;
 use super::setup::{self, Origin, Stored, Text, paths, shell};
 use super::{Beside, Findings, NoteKind, Place};
-use crate::assemble::kraft;
 use crate::assemble::several::{File, Files};
+use crate::compose::project;
 use crate::container::images::Image;
 use crate::container::programs;
-use crate::properties::address::{is_local, split_host};
+use crate::properties::address::is_local;
 use crate::properties::brokers::is_modelled;
 use crate::properties::release::Named;
 use crate::properties::source::Source;
-use crate::remarks::findings::Hidden;
+use crate::remarks::findings::{Hidden, not_simulated};
 use crate::supervisor::systemd;
 
 /// Maximum number of passes that expand variables within variables.
@@ -89,6 +90,8 @@ pub(super) struct Deployment<'a> {
 pub(super) struct Deployed {
     pub(super) brokers: Vec<Source>,
     pub(super) ensemble: Vec<Source>,
+    /// The configurations of MirrorMaker that the tasks write.
+    pub(super) mirrors: Vec<Source>,
     /// Whether a template or a task configures the brokers. Otherwise they are inferred from the inventory.
     pub(super) configures_brokers: bool,
     /// Whether a template or a task configures the ZooKeeper servers.
@@ -138,6 +141,11 @@ pub(super) fn read(
     let brokers = for_roles(files.brokers).brokers(&played, findings);
     let of_servers = for_roles(files.ensembles);
     let ensemble = of_servers.ensemble(&brokers, &played, findings);
+    // A file that the user has passed is read as it is. The doubts of a text concern only servers.
+    let mut mirrors = Vec::from_iter(played.mirrors.iter().map(|text| setup::source(text, &mut Findings::default())));
+    let is_passed =
+        |file: &str| files.mirror_makers.iter().any(|(own, _)| project::normal(own) == project::normal(file));
+    mirrors.retain(|mirror| !is_passed(&mirror.file));
     for (text, origin) in loaded.limits().take() {
         findings.unread(Place { file: &origin.file, line: origin.line }, Hidden::REST, text);
     }
@@ -145,6 +153,7 @@ pub(super) fn read(
     Some(Deployed {
         brokers,
         ensemble,
+        mirrors,
         configures_brokers: !files.brokers.is_empty() || !played.brokers.is_empty(),
         configures_servers: !files.ensembles.is_empty() || !played.servers.is_empty(),
         lists_voters: [Role::Server, Role::Controller].into_iter().any(|role| !of_servers.hosts(role).is_empty()),
@@ -338,7 +347,9 @@ impl Deployment<'_> {
         let on = |host: &str, source: Source| {
             let machine = if host.is_empty() { None } else { Some(self.machine(host).to_owned()) };
             let release = self.kafka(host).or_else(|| played.kafka.clone());
-            Source { is_counted: machine.is_some(), machine, release, ..source }
+            let mut source = Source { is_counted: machine.is_some(), machine, release, ..source };
+            source.take_aliases(&self.aliases);
+            source
         };
         let installed = |file: &Stored, findings: &mut Findings| {
             let mut source = self.source(&file.text, findings);
@@ -507,6 +518,7 @@ impl Deployment<'_> {
         let servers = self.hosts(Role::Server);
         let controllers = self.hosts(Role::Controller);
         let is_kraft = !controllers.is_empty()
+            || properties.iter().any(|stated| stated.key == "controller.quorum.voters")
             || self.inventory.groups.iter().any(|group| group.name.to_lowercase().contains("kraft"))
             || servers.is_empty()
                 && variables
@@ -514,7 +526,10 @@ impl Deployment<'_> {
                     .any(|name| ["kraft", "quorum", "process_role"].iter().any(|word| plain(name).contains(word)));
         if is_kraft {
             for (key, value) in self.kraft_properties(host, role, &brokers, &controllers) {
-                properties.push(property(key, value));
+                // The user's roles and voters replace the generated ones, as in a cluster of several inventories.
+                if key == "node.id" || properties.iter().all(|stated| stated.key != key) {
+                    properties.push(property(key, value));
+                }
             }
         } else {
             properties.push(property("broker.id", self.node_id(host, index).to_string()));
@@ -598,84 +613,6 @@ impl Deployment<'_> {
         named.find_map(|(_, value)| value.as_usize()).unwrap_or(index + 1)
     }
 
-    /// Returns one configuration for each ZooKeeper ensemble.
-    fn ensemble(&self, brokers: &[Source], played: &TaskResults, findings: &mut Findings) -> Vec<Source> {
-        let has_only_servers = brokers.is_empty() && !played.servers.is_empty();
-        if self.templates.ensembles.is_empty() && brokers.iter().all(kraft::is_kraft) && !has_only_servers {
-            return Vec::new();
-        }
-
-        let shared = self.shared();
-        let mut servers = self.hosts(Role::Server);
-        if servers.is_empty() && self.templates.ensembles.len() == 1 {
-            // No ZooKeeper group, so ZooKeeper runs on the broker hosts.
-            servers = self.hosts(Role::Broker);
-        }
-        if played.is_whole && !played.servers.is_empty() {
-            servers = played.servers.iter().map(|file| file.host.as_str()).filter(|host| !host.is_empty()).collect();
-            servers.dedup();
-        }
-
-        let template = self.templates.ensembles.first();
-        let host = servers.first().copied().unwrap_or_default();
-        let place = self.inventory.hosts.iter().find(|entry| entry.name == host);
-        let mut source = match (template, place) {
-            _ if !played.servers.is_empty() => self.source(&played.servers[0].text, findings),
-            (Some(template), _) => self.filled(template, &self.context(host, &shared), findings),
-            (None, Some(place)) => {
-                let usual = [("dataDir", "/data"), ("tickTime", "2000"), ("initLimit", "5"), ("syncLimit", "2")];
-                let mut all: Vec<(String, String)> =
-                    usual.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
-                for (name, value) in &self.known[host] {
-                    limits(name, value, &mut |key, value| all.push((key.to_owned(), value)));
-                }
-                let properties = all.into_iter().map(|(key, value)| Property { line: place.line, key, value });
-                Source::new(&place.file, place.line, properties.collect())
-            }
-            (None, None) => return Vec::new(),
-        };
-
-        let release = self.release(host, &["zookeeper", "zk"]);
-        source.zookeeper = release
-            .and_then(|(version, _)| Image::new(format!("zookeeper:{version}")).zookeeper())
-            .or(played.zookeeper);
-
-        let mut listed: Vec<&mut Property> =
-            source.properties.iter_mut().filter(|property| property.key.starts_with("server.")).collect();
-        if !listed.is_empty() {
-            // Templates may use different names for the inventory hosts.
-            let is_known = |property: &&mut Property| self.known.contains_key(split_host(property.value.trim()).0);
-            if listed.len() == servers.len() && !listed.iter().any(is_known) {
-                for (property, host) in listed.iter_mut().zip(&servers) {
-                    property.value = format!("{}:{}", self.machine(host), split_host(property.value.trim()).1);
-                }
-            }
-            return vec![source];
-        }
-
-        let line = source.end;
-        let server = |(number, host): (usize, &&str)| {
-            let names = ["zookeeper_id", "zk_id", "myid", "zookeeper_myid"];
-            let id = names.iter().find_map(|name| self.known[*host].get(*name)?.as_usize()).unwrap_or(number);
-            Property { line, key: format!("server.{id}"), value: format!("{}:2888:3888", self.machine(host)) }
-        };
-        let ensembles = ensembles(&servers, brokers);
-        let is_one = ensembles.len() == 1;
-
-        let mut sources = Vec::new();
-        for servers in ensembles {
-            let mut source = source.clone();
-            match servers[..] {
-                [only] if !is_one => source.machine = Some(self.machine(only).to_owned()),
-                // A standalone server takes its name from the brokers' `zookeeper.connect`.
-                [_] if brokers.iter().any(|broker| broker.value("zookeeper.connect").is_some()) => {}
-                _ => source.properties.extend((1..).zip(&servers).map(server)),
-            }
-            sources.push(source);
-        }
-        sources
-    }
-
     /// Returns the Kafka version on a host.
     pub(super) fn kafka(&self, host: &str) -> Option<Named> {
         let named = self.release(host, &["kafka"]).and_then(|(version, is_confluent)| {
@@ -721,25 +658,6 @@ impl Deployment<'_> {
         let version = names.iter().find_map(|name| variables.get(*name))?;
         Some((version.to_string(), true))
     }
-}
-
-/// Groups servers into ensembles. There is one ensemble, unless the brokers' `zookeeper.connect` lists split the
-/// servers into disjoint sets and some brokers share a list.
-fn ensembles<'a>(servers: &[&'a str], brokers: &[Source]) -> Vec<Vec<&'a str>> {
-    let listed_by = |broker: &Source| -> Vec<&'a str> {
-        let connect = broker.value("zookeeper.connect").unwrap_or_default();
-        let is_listed = |server: &&&str| connect.split([',', '/']).any(|one| split_host(one.trim()).0 == **server);
-        servers.iter().filter(is_listed).copied().collect()
-    };
-    let lists: Vec<Vec<&str>> = brokers.iter().map(listed_by).collect();
-    let mut distinct = lists.clone();
-    distinct.sort();
-    distinct.dedup();
-
-    let is_apart = distinct.iter().map(Vec::len).sum::<usize>() == servers.len() && !distinct.contains(&Vec::new());
-    // If no list is shared, each broker may simply connect to its local server.
-    let is_shared = distinct.len() < lists.len();
-    if is_apart && is_shared && distinct.len() > 1 { distinct } else { vec![servers.to_vec()] }
 }
 
 /// Converts a variable name to snake case.
@@ -892,26 +810,9 @@ fn options(name: &str, value: &Value, add: &mut dyn FnMut(&str, String)) {
         "rack" | "broker_rack" | "availability_zone" | "zone" | "az" => "broker.rack".to_owned(),
         _ => plain.replace('_', "."),
     };
-    if key.contains('.') && (is_modelled(&key) || key == "zookeeper.connect") && value.kind() != ValueKind::Seq {
+    let is_listed = name.starts_with("kafka_") && not_simulated(&key, &value.to_string()).is_some();
+    let matters = is_modelled(&key) || key == "zookeeper.connect" || is_listed;
+    if key.contains('.') && matters && value.kind() != ValueKind::Seq {
         add(&key, value.to_string());
-    }
-}
-
-/// Extracts ZooKeeper timing properties from a variable such as `zookeeper_tick_time`, or from a map with `tickTime`.
-fn limits(name: &str, value: &Value, add: &mut dyn FnMut(&str, String)) {
-    if value.kind() == ValueKind::Map {
-        if name.contains("zookeeper") || name.contains("zk") {
-            for key in value.try_iter().into_iter().flatten() {
-                limits(&key.to_string(), &value.get_item(&key).unwrap_or_default(), add);
-            }
-        }
-        return;
-    }
-
-    let plain = name.to_lowercase().replace('_', "");
-    for key in ["tickTime", "initLimit", "syncLimit"] {
-        if plain.trim_start_matches("zookeeper").trim_start_matches("zk") == key.to_lowercase() {
-            add(key, value.to_string());
-        }
     }
 }

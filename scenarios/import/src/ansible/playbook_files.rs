@@ -9,7 +9,7 @@ use super::files::{Loaded, path};
 use super::plays::{PlaybookRunner, Scope};
 use crate::assemble::several::{File, Files};
 use crate::properties::release::Named;
-use crate::setup::{self, Machines, Origin, Stored};
+use crate::setup::{self, Machines, Origin, Stored, Text};
 use crate::supervisor::systemd::Unit;
 use crate::{Beside, Findings, Kind, NoteKind, Place};
 
@@ -22,6 +22,8 @@ pub(super) struct TaskResults {
     /// Broker files, in inventory order.
     pub(super) brokers: Vec<Stored>,
     pub(super) servers: Vec<Stored>,
+    /// The distinct configurations of MirrorMaker.
+    pub(super) mirrors: Vec<Text>,
     /// The systemd units of each broker's host.
     pub(super) units: BTreeMap<String, Vec<Unit>>,
     /// Whether playbooks determined which hosts get the files.
@@ -79,7 +81,13 @@ impl TaskResults {
         }
 
         let units = brokers.iter().map(|file| (file.host.clone(), machines.units(&file.host))).collect();
-        Self { brokers, servers, units, is_whole, kafka: machines.kafka, zookeeper: machines.zookeeper }
+        let mut mirrors: Vec<Text> = Vec::new();
+        for file in machines.running(Kind::MirrorMaker) {
+            if !file.text.has_gap && mirrors.iter().all(|known| known.plain() != file.text.plain()) {
+                mirrors.push(file.text);
+            }
+        }
+        Self { brokers, servers, mirrors, units, is_whole, kafka: machines.kafka, zookeeper: machines.zookeeper }
     }
 }
 

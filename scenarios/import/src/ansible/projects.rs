@@ -10,16 +10,19 @@ use crate::assemble::kraft;
 use crate::assemble::separate::{self, Group};
 use crate::assemble::several::{File, Files};
 use crate::compose::project;
+use crate::mirror_maker::copies::Replicator;
 use crate::properties::source::Source;
 use crate::{Beside, Findings, NoteKind, Place, ansible};
 
 /// Returns the clusters of the deployments, or `None` if the files are not Ansible's. Tasks are evaluated only if
-/// `follows` is set. `are_several` is set if the files are already known to describe several clusters.
+/// `follows` is set. `are_several` is set if the files are already known to describe several clusters. The
+/// mirrors that the tasks of a single deployment configure are added to `replicators`.
 pub(crate) fn read(
     files: &Files<'_>,
     read_file: Beside<'_>,
     follows: bool,
     are_several: bool,
+    replicators: &mut Vec<Replicator>,
     findings: &mut Findings,
 ) -> Option<Vec<Group>> {
     let inventories: Vec<&str> =
@@ -40,7 +43,9 @@ pub(crate) fn read(
         let advice = "import separate clusters one at a time";
         findings.assume(place, format!("the inventories {names} are merged, as by repeated `-i` ({advice})"));
     }
-    let Deployed { brokers, ensemble, .. } = ansible::read(files, read_file, follows, findings)?;
+    let Deployed { brokers, ensemble, mirrors, .. } = ansible::read(files, read_file, follows, findings)?;
+    let are_several = are_several || !mirrors.is_empty();
+    replicators.extend(mirrors.into_iter().map(Replicator::Found));
     Some(separate::clusters(brokers, ensemble, are_several, findings))
 }
 

@@ -257,7 +257,8 @@ impl PlaybookRunner<'_, '_> {
         let unit = paths::name(from).trim_end_matches(".j2");
         let to =
             if to.contains('$') && !systemd::is_path(&to) && systemd::is_path(unit) { unit.to_owned() } else { to };
-        if !paths::is_configuration(&to) && !to.ends_with(".sh") && !systemd::is_path(&to) {
+        let is_of_mirror = to.ends_with(".properties") && ["mm2", "mirror"].iter().any(|word| to.contains(word));
+        if !paths::is_configuration(&to) && !to.ends_with(".sh") && !systemd::is_path(&to) && !is_of_mirror {
             return;
         }
 

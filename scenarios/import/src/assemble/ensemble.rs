@@ -230,17 +230,18 @@ fn list_servers(endpoints: &[Endpoint], place: Place<'_>, zoo: &mut ZooCfg, find
         findings.assume(place, text);
     } else if zoo.servers.len() > 1 {
         let servers = zoo.servers.len();
-        let text = if zoo.files > 1 {
-            // Warn that real servers without `server.N` lines form no ensemble, so brokers on different servers would
-            // not see each other.
-            format!(
-                "the {servers} ZooKeeper servers form an ensemble; without `server.N` lines, each would really \
+        if zoo.files > 1 {
+            // Brokers on different standalone servers do not see each other.
+            let text = format!(
+                "runs take the {servers} ZooKeeper servers for an ensemble; without `server.N` lines, each would really \
                  run standalone and split the cluster"
-            )
+            );
+            findings.unread(place, Hidden::ENSEMBLE, text);
         } else {
-            format!("no `server.N` lines list the ensemble; using the {servers} servers in `zookeeper.connect`")
-        };
-        findings.assume(place, text);
+            let text =
+                format!("no `server.N` lines list the ensemble; using the {servers} servers in `zookeeper.connect`");
+            findings.assume(place, text);
+        }
     }
 }
 

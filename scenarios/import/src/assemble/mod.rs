@@ -72,6 +72,7 @@ pub(crate) fn import(
     for source in &brokers {
         listeners::check(source, &mut findings);
     }
+    listeners::check_reach(&brokers, &mut findings);
     if brokers.iter().any(kraft::is_kraft) {
         return kraft::import(brokers, ensemble, answers, findings);
     }

@@ -28,6 +28,7 @@ use crate::mirror_maker::copies::{Copy, Replicator};
 use crate::mirror_maker::{self, Flows};
 use crate::properties::script;
 use crate::properties::source::Source;
+use crate::remarks::findings::Hidden;
 use crate::search::nearest_cluster;
 use crate::supervisor::{self, systemd};
 use crate::terraform::{msk, show};
@@ -190,7 +191,7 @@ fn read_together(
     {
         let text =
             format!("skipping the changes of scripts and tasks, since they do not yield a valid cluster: {message}");
-        let note = Note { kind: NoteKind::Assumed, file, line, text };
+        let note = Note { kind: NoteKind::Unread(Hidden::Edited(None)), file, line, text };
         cluster.assumptions.splice(0..0, note.assumption());
         imported.notes[0].insert(0, note);
     }
@@ -258,7 +259,8 @@ fn read_nodes(
     let first = files.descriptions.first().map_or("", |(file, _)| file);
     let of_first = |name: &str| read_file(&project::sibling_path(first, name));
 
-    let mut deployed = projects::read(files, read_file, follows, are_several, findings);
+    let mut replicators = Vec::new();
+    let mut deployed = projects::read(files, read_file, follows, are_several, &mut replicators, findings);
     let has_scripts = follows && files.descriptions.is_empty();
     if deployed.is_none()
         && has_scripts
@@ -284,7 +286,7 @@ fn read_nodes(
             let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
             findings.assume(Place { file, line }, format!("skipping this file: {why}"));
         }
-        Read { groups, ..Read::default() }
+        Read { groups, replicators, ..Read::default() }
     } else if files.descriptions.is_empty() {
         Read { groups: read_property_files(files, are_several, findings), ..Read::default() }
     } else if files.descriptions.iter().any(is_of_terraform) {
@@ -467,7 +469,16 @@ fn assemble(
         // A pattern such as `*` also matches the connectors of other deployments.
         let is_optional = has_own_files && is_shipped || mirror_maker::connectors::is_flow(&source) && !own.is_empty();
         if is_optional && parts.is_empty() && !mirror_maker::refers_to_any(&source, &own) {
-            findings.assume(source.place("clusters"), "skipping this file: none of its clusters matches the brokers");
+            let place = source.place("clusters");
+            if source.value("A.bootstrap.servers").is_some_and(|servers| servers.contains("A_host")) {
+                findings.assume(place, "skipping this file: it is the example that Kafka ships");
+            } else {
+                findings.unread(
+                    place,
+                    Hidden::UNMATCHED_MIRROR,
+                    "no address of this mirror matches an imported broker",
+                );
+            }
             continue;
         }
 
@@ -481,7 +492,10 @@ fn assemble(
         findings.merge_optional(found);
     }
 
-    if has_own_files && flows.iter().any(|flows| flows.is_explicit) {
+    // A cluster that no mirror has may be one of those that had to be assumed, under a name that only DNS knows.
+    let unmatched = flows.iter().find_map(|flows| flows.unmatched(&parts));
+    let first_unmirrored = parts.len();
+    if has_own_files && unmatched.is_none() && flows.iter().any(|flows| flows.is_explicit) {
         // Every broker file that was passed must belong to one of the clusters.
         for broker in own.iter().flat_map(|(_, group)| &group.brokers) {
             let what =
@@ -490,7 +504,12 @@ fn assemble(
         }
     }
 
-    parts.append(&mut own);
+    for (mut name, group) in own {
+        while parts.iter().any(|(taken, _)| *taken == name) {
+            name += "-2";
+        }
+        parts.push((name, group));
+    }
     if parts.len() > 1 {
         for (name, group) in &mut parts {
             separate_zones(name, group);
@@ -515,6 +534,9 @@ fn assemble(
         }
         if let Some(own) = group.findings {
             findings.merge(own);
+        }
+        if let Some((place, problem)) = unmatched.as_ref().filter(|_| index >= first_unmirrored) {
+            findings.unread(*place, Hidden::UNMATCHED_MIRROR, problem);
         }
         match import(group.brokers, &group.ensemble, answers, findings) {
             Ok((cluster, own, mut facts)) => {
@@ -600,6 +622,7 @@ pub fn into_scenario(imported: Imported, name: &str) -> Result<Import, Vec<Impor
             });
         }
 
+        evidence.add_origins_of_settings(&mut census);
         censuses.push(census);
         remarks.extend(of_topics.into_iter().chain(of_cluster));
         // A cluster in one place gets a site of its own, unless its rack is also another cluster's.

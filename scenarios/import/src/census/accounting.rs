@@ -21,7 +21,7 @@ use crate::input::describe;
 use crate::input::detect::is_application;
 use crate::kubernetes::resources;
 use crate::kubernetes::strimzi::node_pools;
-use crate::remarks::findings::{Hidden, NoteKind};
+use crate::remarks::findings::{FILL_IN, Hidden, NoteKind};
 use crate::search::normal;
 use crate::{Import, Note, Remark, clients, topics};
 
@@ -118,6 +118,7 @@ pub(crate) fn apply(import: &mut Import, files: &[Text<'_>], excluded: &BTreeSet
     }
     apply_acks(import, &stated);
     super::evidence::guess_shared_sites(import);
+    super::ensemble::report(import, files, excluded);
 
     let clusters: Vec<Scenario> = import.scenario.cluster_ids().map(|id| import.scenario.seen_from(id)).collect();
     let mut explicit = explicit_places(&stated, &clusters);
@@ -419,6 +420,15 @@ fn add_note(note: &Note, stated: &[Stated<'_>], cluster: &Scenario, census: &mut
             remedy.clone_into(&mut unread.remedy);
             return census.add_unread(unread.hiding(facts.iter().copied()));
         }
+        Hidden::OfTransactions(fact) => {
+            // The default that stands in may be the reason why the import has left the transactions out.
+            let is_left_out = cluster.unusable_topics().iter().any(|topic| topic.setting.starts_with("transaction."));
+            if cluster.workload.has_transactions() || is_left_out {
+                FILL_IN.clone_into(&mut unread.remedy);
+                census.add_unread(unread.hiding([fact]));
+            }
+            return;
+        }
         Hidden::BrokersMinIsr { value, has_version } => {
             return add_brokers_min_isr(unread, value, has_version, cluster, census);
         }
@@ -535,12 +545,7 @@ fn unapplied(found: &Stated<'_>, clusters: &[Scenario], census: &Census) -> Opti
 
 /// Sets the origins of the facts that the importers of servers and topics have left open.
 fn set_origins(explicit: &BTreeMap<Setting, String>, census: &mut Census) {
-    let facts = [
-        (Fact::ReplicationFactor, Setting::DefaultFactor),
-        (Fact::MinIsr, Setting::MinIsr),
-        (Fact::UncleanElection, Setting::UncleanElection),
-    ];
-    for (fact, setting) in facts {
+    for (fact, setting) in Setting::OF_FACTS {
         let origin = explicit.get(&setting).map_or(Origin::Default, |place| Origin::Read(place.clone()));
         census.origins.entry(fact).or_insert(origin);
     }

@@ -7,6 +7,7 @@ use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
 use faultline_types::id::{BrokerId, HostId};
 
+use super::statements::Setting;
 use crate::assemble::kraft;
 use crate::kubernetes::scheduling::Basis;
 use crate::place::site_groups;
@@ -108,7 +109,7 @@ pub(crate) struct Evidence {
     pub(crate) has_written_racks: bool,
     /// The brokers whose `controller.quorum.voters` lacks some voters, each with those that it has.
     pub(crate) voter_lists: BTreeMap<BrokerId, Vec<BrokerId>>,
-    /// The file and line that state the nodes, the sites and the quorum.
+    /// The file and line that state each fact.
     pub(crate) places: BTreeMap<Fact, (String, usize)>,
 }
 
@@ -191,6 +192,15 @@ impl Evidence {
             if is_given {
                 census.origins.insert(fact, Origin::Read(flag.to_owned()));
             }
+        }
+    }
+
+    /// Adds the origins of the brokers' settings. Among several clusters, a search for a setting's name would also find
+    /// the lines of the others.
+    pub(crate) fn add_origins_of_settings(&self, census: &mut Census) {
+        for (fact, _) in Setting::OF_FACTS {
+            let place = self.places.get(&fact).map(|(file, line)| format!("{file}:{line}"));
+            census.origins.entry(fact).or_insert(place.map_or(Origin::Default, Origin::Read));
         }
     }
 

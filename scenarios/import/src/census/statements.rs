@@ -39,6 +39,13 @@ impl Setting {
     pub(crate) const OF_BROKERS: [Self; 4] =
         [Self::DefaultFactor, Self::OffsetsFactor, Self::MinIsr, Self::UncleanElection];
 
+    /// The facts that have the origin of one such setting.
+    pub(crate) const OF_FACTS: [(Fact, Self); 3] = [
+        (Fact::ReplicationFactor, Self::DefaultFactor),
+        (Fact::MinIsr, Self::MinIsr),
+        (Fact::UncleanElection, Self::UncleanElection),
+    ];
+
     /// Returns its name in Kafka.
     pub(crate) const fn property(self) -> &'static str {
         match self {
@@ -303,7 +310,7 @@ fn describes_topic(line: &str) -> bool {
 }
 
 /// Iterates over the words of a line that could be names, with their offsets.
-fn names(line: &str) -> impl Iterator<Item = (usize, &str)> {
+pub(super) fn names(line: &str) -> impl Iterator<Item = (usize, &str)> {
     let code = line.split(" #").next().unwrap_or(line);
     let mut offset = 0;
     code.split_inclusive(|c| !is_in_name(c)).map(move |part| {
@@ -317,7 +324,7 @@ fn is_in_name(c: char) -> bool {
 }
 
 /// Returns the text from the start of a name's value. Kubernetes, JSON patches and Terraform put it on a later line.
-fn written_value<'a>(name: &str, after: &'a str, following: &[&'a str]) -> Option<&'a str> {
+pub(super) fn written_value<'a>(name: &str, after: &'a str, following: &[&'a str]) -> Option<&'a str> {
     let unquoted = |text: &'a str| text.trim_start_matches([' ', '\t', '"', '\'', '>']);
     let rest = after.trim_start_matches(['"', '\'', ']', ' ', '\t']);
     if let Some(value) = rest.strip_prefix(['=', ':']) {

@@ -2,7 +2,7 @@
 
 use faultline_scenario::NotSimulated;
 use faultline_scenario::scenario::Scenario;
-use faultline_types::id::ClusterId;
+use faultline_types::id::{ClusterId, Topic};
 use faultline_types::kafka::transaction::TransactionalId;
 use faultline_types::time::Span;
 
@@ -48,6 +48,7 @@ pub(super) fn check(scenario: &mut Scenario, settings: &Settings<'_>, findings: 
         let interval = faultline_scenario::units::show_span(interval);
         return findings.assume(id.place, format!("each producer has its own `{ID}` and commits every {interval}"));
     };
+    scenario.note_if_unusable(Topic::TRANSACTION_STATE);
     scenario.workload.producers.iter_mut().for_each(|entry| entry.transactions = None);
     findings.assume(id.place, format!("producers run without transactions: {why}"));
     findings.unsimulated(id.place, NotSimulated::new(&id.written, "transactions"));

@@ -123,12 +123,15 @@ fn words_of(layers: &[&Node], field: &str) -> Option<String> {
     layers.iter().map(|node| words(node, field)).find(|words| !words.is_empty())
 }
 
-/// Returns a service's network aliases.
+/// Returns a service's network aliases and fixed addresses.
 fn network_aliases<'a>(layers: &[&'a Node]) -> Vec<&'a str> {
     let networks = layers.iter().filter_map(|node| node.get("networks")).flat_map(Node::entries);
     let mut all = Vec::new();
-    for aliases in networks.filter_map(|(_, network)| network.get("aliases")) {
-        aliases.scalars(&mut all);
+    for (_, network) in networks {
+        all.extend(network.text("ipv4_address"));
+        if let Some(aliases) = network.get("aliases") {
+            aliases.scalars(&mut all);
+        }
     }
     all
 }

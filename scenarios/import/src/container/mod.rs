@@ -286,6 +286,7 @@ pub(super) fn sources(
                 let site = sites[ordinal].clone();
                 let is_counted = container.is_counted;
                 let mut source = Source { machine, site, is_counted, ..container.replica(ordinal).broker(aliases) };
+                source.take_aliases(aliases);
                 // If the rack is a placeholder, assume that a script reads it from the Kubernetes node on which the pod
                 // runs.
                 if source.option("broker.rack").is_some_and(|rack| has_placeholder(&rack.value)) {
@@ -881,7 +882,16 @@ impl Container {
             let limits = options.filter(|(name, _)| ["tick_time", "init_limit", "sync_limit"].contains(name));
             properties.extend(limits.map(|(name, value)| property(&camel_case(name), value, self.line)));
         }
-        Source { zookeeper: self.image.zookeeper(), ..self.source(properties, aliases) }
+
+        let mut source = Source { zookeeper: self.image.zookeeper(), ..self.source(properties, aliases) };
+        // A line of the file replaces the system property.
+        if source.option("forceSync").is_none()
+            && let Some(flag) = self.environment.iter().find_map(zookeeper_variables::force_sync)
+        {
+            source.elsewhere.insert(flag.key.clone(), self.file.clone());
+            source.properties.push(flag);
+        }
+        source
     }
 }
 

@@ -11,6 +11,7 @@ type Variable = (String, String, usize);
 
 /// Prefixes of the variables that the images write to `zoo.cfg`.
 const PREFIXES: &[&str] = &["ZOOKEEPER_", "ZOO_", "ZK_"];
+const FORCE_SYNC: &str = "zookeeper.forceSync";
 /// Names after a prefix that only select the server's own entry in the list of servers.
 const IDS: &[&str] = &["SERVER_ID", "MY_ID"];
 /// Starts of names after a prefix that configure the JVM or the image, not the server.
@@ -70,16 +71,22 @@ pub(crate) fn properties((name, value, line): &Variable) -> Vec<Property> {
     }
 }
 
+/// Returns `forceSync`, if a variable passes it to the JVM. That is its usual form, and it works with any `zoo.cfg`.
+pub(super) fn force_sync((_, flags, line): &Variable) -> Option<Property> {
+    let (_, value) = system_properties(flags).filter(|(key, _)| *key == FORCE_SYNC).last()?;
+    Some(Property { line: *line, key: "forceSync".to_owned(), value: value.to_owned() })
+}
+
 /// Reports the variables that do not reach the configuration. None does if a mounted file `is_replacing` them.
 pub(super) fn report_unread(file: &str, environment: &[Variable], is_replacing: bool, findings: &mut Findings) {
     for variable @ (name, value, line) in environment {
         let place = Place { file, line: *line };
         let own = properties(variable);
-        let is_read = !own.is_empty() && !is_replacing;
+        let is_read = !own.is_empty() && !is_replacing || force_sync(variable).is_some();
         let replaced = own.iter().map(|property| (property.key.as_str(), property.value.as_str()));
         if is_replacing && report_settings(place, replaced, findings) {
             findings.not_imported(place, format_args!("`{name}`: the settings come from the mounted file"));
-        } else if report_settings(place, system_properties(value), findings) {
+        } else if report_settings(place, system_properties(value).filter(|(key, _)| *key != FORCE_SYNC), findings) {
             findings.not_imported(place, format_args!("`{name}`: system properties are not read"));
         } else if !is_read && !without_prefix(name).is_some_and(|name| IDS.contains(&name)) {
             let option = name.clone();
@@ -111,7 +118,7 @@ pub(crate) fn is_modelled(key: &str) -> bool {
 }
 
 /// Returns each `-DKEY=VALUE` among the flags of a JVM.
-fn system_properties(flags: &str) -> impl Iterator<Item = (&str, &str)> {
+pub(crate) fn system_properties(flags: &str) -> impl Iterator<Item = (&str, &str)> {
     flags.split_whitespace().filter_map(|flag| flag.trim_matches(['"', '\'']).strip_prefix("-D")?.split_once('='))
 }
 
@@ -127,7 +134,7 @@ pub(super) fn server_line(id: u64, text: &str, line: usize) -> Property {
 }
 
 /// Converts `TICK_TIME` to `tickTime`.
-pub(super) fn camel_case(name: &str) -> String {
+pub(crate) fn camel_case(name: &str) -> String {
     let mut words = name.split('_').map(str::to_lowercase);
     let first = words.next().unwrap_or_default();
     words.fold(first, |name, word| {

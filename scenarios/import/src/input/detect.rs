@@ -54,6 +54,17 @@ pub fn is_yaml(file: &str) -> bool {
     [".yaml", ".yml", ".YAML", ".YML", PIPED_YAML].iter().any(|end| file.ends_with(end))
 }
 
+/// Whether a file is the template of a cluster's manifest, such as the `kafka.yaml.tpl` that Terraform fills in.
+pub(crate) fn is_manifest_template(file: &str, text: &str) -> bool {
+    let kinds =
+        ["Kafka", "KafkaNodePool", "KafkaTopic", "KafkaMirrorMaker2", "KRaftController", "Zookeeper", "StatefulSet"];
+    let is_kind =
+        |line: &str| line.strip_prefix("kind:").is_some_and(|kind| kinds.contains(&kind.trim_matches([' ', '"'])));
+    [".tpl", ".tftpl", ".tmpl", ".template", ".j2"].iter().any(|end| file.ends_with(end))
+        && text.lines().any(is_kind)
+        && !helm::is_template(text)
+}
+
 /// Whether a file has the extension of JSON.
 pub(crate) fn is_json(file: &str) -> bool {
     std::path::Path::new(file).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"))
@@ -101,7 +112,7 @@ pub fn kind(file: &str, text: &str) -> Option<Kind> {
 
 /// Like `kind`, but a script has only the kind of the files that it writes.
 pub(crate) fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
-    if is_terraform(file) || is_rendered_json(text) {
+    if is_terraform(file) || is_rendered_json(text) || is_manifest_template(file, text) {
         return Some(Kind::Description);
     }
     if file.ends_with("ansible.cfg") || is_application(text) {

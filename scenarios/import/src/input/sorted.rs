@@ -17,9 +17,10 @@ use crate::assemble::apart::Member;
 use crate::assemble::several::{self, Nodes, clusters_with_units};
 use crate::census::accounting::{self, Text};
 use crate::mirror_maker::{connectors, unread};
+use crate::remarks::findings::Hidden;
 use crate::search::{Selection, normal};
 use crate::supervisor::{live, systemd};
-use crate::{Answers, Files, Findings, Import, Imported, Kind, Remark, clients};
+use crate::{Answers, Files, Findings, Import, Imported, Kind, NoteKind, Remark, clients};
 
 /// Most levels of directories below `group_vars/NAME`.
 const MAX_VARIABLE_DEPTH: usize = 16;
@@ -37,6 +38,14 @@ pub fn program(name: &str) -> Option<&'static str> {
         "programs cannot be imported; write the commands that it runs into a shell script, with `sleep` between \
          them, and pass that",
     )
+}
+
+/// The effect of a further file of a mirror on an import.
+enum Trial {
+    AddsMirror,
+    AddsNothing,
+    /// Its addresses match none of the clusters.
+    Unmatched,
 }
 
 /// Path and text of each file, grouped by [`Kind`]. Errors are messages for the user, one per line.
@@ -341,9 +350,14 @@ impl Sorted {
 
             trials += 1;
             if trials <= MAX_MIRROR_TRIALS {
-                match self.adds_mirror(storage, answers, file, import) {
-                    Ok(true) => {}
-                    Ok(false) => continue,
+                match self.try_mirror(storage, answers, file, import) {
+                    Ok(Trial::AddsMirror) => {}
+                    Ok(Trial::AddsNothing) => continue,
+                    Ok(Trial::Unmatched) => {
+                        unread::report_unmatched(import, &place);
+                        lacks_mirror = true;
+                        continue;
+                    }
                     Err(why) => {
                         let why = why.lines().next().unwrap_or_default();
                         import.remarks.push(Remark::assumed(format!("skipping a mirror: {why}")));
@@ -357,27 +371,34 @@ impl Sorted {
         lacks_mirror
     }
 
-    /// Returns whether a further file adds a mirror between the clusters of `import`.
+    /// Imports a further file of a mirror on trial.
     ///
     /// # Errors
     /// That mirror cannot work.
-    fn adds_mirror(
+    fn try_mirror(
         &self,
         storage: &dyn Storage,
         answers: &Answers,
         file: &str,
         import: &Import,
-    ) -> Result<bool, String> {
+    ) -> Result<Trial, String> {
         let mut more = self.clone();
         more.add_file(storage, Path::new(file))?;
         let trial =
             crate::into_scenario(more.read_clusters(storage, answers).0?, "trial").map_err(|errors| lines(&errors))?;
+        let unmatched = |import: &Import| {
+            import.notes.iter().flatten().filter(|note| note.kind == NoteKind::Unread(Hidden::UNMATCHED_MIRROR)).count()
+        };
+        if unmatched(&trial) > unmatched(import) {
+            return Ok(Trial::Unmatched);
+        }
+
         let has_more = trial.scenario.mirrors.len() > import.scenario.mirrors.len();
         let mut news = trial.remarks.iter().filter(|remark| !import.remarks.contains(remark)).map(Remark::to_string);
         if !has_more && let Some(why) = news.find(|text| text.contains(crate::mirror_maker::DEFAULT_FACTOR)) {
             return Err(why.trim_start_matches("warning: ").to_owned());
         }
-        Ok(has_more && trial.censuses.len() == import.censuses.len())
+        Ok(if has_more { Trial::AddsMirror } else { Trial::AddsNothing })
     }
 
     /// Imports a running cluster with `import_live`, and gives its nodes the timers in these files. `import_live` gets
@@ -525,6 +546,7 @@ impl Sorted {
         let of_same = |(name, other): &(String, String)| format!("Skipped {name}: {other} configures the same node");
         remarks.extend(self.variants.iter().map(of_same).map(Remark::notice));
         clients::apply_clients(&mut import, &borrowed(&self.clients)).map_err(|errors| lines(&errors))?;
+        import.scenario.note_unusable_offsets(&import.censuses);
         self.account(&mut import, referred);
         Ok(import)
     }

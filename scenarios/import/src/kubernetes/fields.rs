@@ -208,11 +208,8 @@ impl Fields {
                 findings.not_modelled.push(NotModelled { file, line: place.line, option, nearest: None });
             }
             _ if EXTERNAL_SETTINGS.contains(&key) => {
-                findings.unread(
-                    place,
-                    Hidden::Settings,
-                    format!("`{path}` names settings that are not in these files"),
-                );
+                let hidden = if path.contains("zookeeper.") { Hidden::ENSEMBLE } else { Hidden::Settings };
+                findings.unread(place, hidden, format!("`{path}` names settings that are not in these files"));
             }
             _ => {
                 findings.not_imported(place, format_args!("`{path}`"));

@@ -7,7 +7,7 @@ use faultline_types::id::ClusterId;
 
 use crate::assemble::separate::Group;
 use crate::properties::address::{Endpoint, is_same, normal, split_host};
-use crate::properties::source::Source;
+use crate::properties::source::{Source, has_placeholder};
 use crate::{Findings, Place, container, mirror_maker};
 
 /// Default broker port.
@@ -150,7 +150,8 @@ fn is_operator_service(group: &Group, server: &str) -> bool {
     let is_its = service.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with("-kafka-"));
     // The host of an OpenShift route is `NAME-kafka-bootstrap-NAMESPACE.DOMAIN`.
     let is_route = service.split_once("-bootstrap-").is_some_and(|(_, rest)| rest == namespace);
-    is_its && (is_route || labels.next().is_none_or(|label| namespace.is_empty() || label == namespace))
+    let is_anywhere = namespace.is_empty() || has_placeholder(namespace);
+    is_its && (is_route || is_anywhere || labels.next().is_none_or(|label| label == namespace))
 }
 
 /// Whether `server` is a broker of an MSK cluster: `b-1.NAME.ID.c2.kafka.REGION.amazonaws.com`.
@@ -187,6 +188,7 @@ fn answers(broker: &Source, server: &str) -> bool {
     };
     let machine = broker.machine.as_deref().map(normal);
     machine.is_some_and(|machine| is_same(&machine, host) || is_pod(&machine))
+        || broker.aliases.iter().any(|alias| is_same(&normal(alias), host))
         || advertised
             .any(|text| is_same(&normal(split_host(text.trim().rsplit("://").next().unwrap_or_default()).0), host))
 }

@@ -54,8 +54,15 @@ impl End {
         all
     }
 
-    /// Returns the one among several groups whose name or path has the alias.
+    /// Returns the group whose name is the alias, or else the one among several whose name or path has the alias.
     pub(super) fn namesake(&self, groups: &[&Group]) -> Option<usize> {
+        // A known address that does not reach a single group outweighs its name.
+        let name = |index: usize| groups[index].called.as_deref()?.split('/').next();
+        if let [only] = Vec::from_iter((0..groups.len()).filter(|index| name(*index) == Some(&self.alias)))[..]
+            && (groups.len() > 1 || self.servers.is_empty())
+        {
+            return Some(only);
+        }
         only_one(groups, |group| is_called(group, &self.alias))
             .or_else(|| only_one(groups, |group| is_called(group, &self.short_alias())))
     }

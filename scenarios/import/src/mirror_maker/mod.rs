@@ -31,11 +31,12 @@ use faultline_types::time::Span;
 use self::copies::{Replicator, is_reached, shares_port};
 use self::ends::End;
 use self::options::{Ends, File, Flow};
-use super::Findings;
+use super::{Findings, Place};
 use crate::assemble::separate::Group;
 use crate::assemble::several;
 use crate::place::push_host;
-use crate::properties::source::Source;
+use crate::properties::address::split_host;
+use crate::properties::source::{Source, parts};
 
 /// Default latency between clusters, the same as between the sites of one cluster.
 pub(super) const CROSS_CLUSTER_DELAY: Span = Span::from_ms(15);
@@ -225,8 +226,11 @@ fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
             );
             continue;
         };
-        // If the value is a placeholder, no host is known. A second `=` is a typo that older clients tolerate.
-        let servers = source.value(&key).map(|list| words(list.trim_start_matches('='))).unwrap_or_default();
+        // A second `=` is a typo that older clients tolerate.
+        let servers = match source.value(&key) {
+            Some(list) => words(list.trim_start_matches('=')),
+            None => short_names(source, &key),
+        };
         let is_address = |server: &String| server.chars().all(|c| c.is_alphanumeric() || ".-_:[]%/".contains(c));
         if let Some(wrong) = servers.iter().find(|server| !is_address(server)) {
             findings.invalid(source.place(&key), &property.key, wrong, "host:port");
@@ -241,6 +245,31 @@ fn clusters(source: &Source, findings: &mut Findings) -> Vec<Named> {
         findings.error(source.place("clusters"), "expected two clusters or more");
     }
     clusters
+}
+
+/// Returns the addresses in a list with placeholders, each cut before its first unknown label: `shop.${NAMESPACE}.svc`
+/// is the service `shop` in any namespace. A name that another cluster's list has too says nothing.
+fn short_names(source: &Source, key: &str) -> Vec<String> {
+    let first_label = |server: &str| server.trim().split(['.', ':']).next().unwrap_or_default().to_owned();
+    let others = source.options().filter(|other| other.key.ends_with(".bootstrap.servers") && other.key != key);
+    let taken = Vec::from_iter(others.flat_map(|other| parts(&other.value)).map(first_label));
+
+    let mut servers = Vec::new();
+    for server in parts(source.option(key).map_or("", |property| &property.value)) {
+        let server = server.trim().rsplit("://").next().unwrap_or_default();
+        let is_literal =
+            |label: &str| !label.is_empty() && label.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+        let (host, port) = split_host(server);
+        let name = first_label(server);
+        let host = match host.split('.').all(is_literal) {
+            true => host,
+            // The first number of an IP address is no name.
+            false if is_literal(&name) && name.parse::<u8>().is_err() && !taken.contains(&name) => &name,
+            false => continue,
+        };
+        servers.push(if port.parse::<u16>().is_ok() { format!("{host}:{port}") } else { format!("{host}:9092") });
+    }
+    servers
 }
 
 /// Converts an alias to a valid cluster name.
@@ -277,6 +306,13 @@ fn assumed(source: &Source, cluster: &Named, findings: &mut Findings) -> Group {
 }
 
 impl Flows {
+    /// Returns the line of the first cluster that no file describes, with the problem that this is for the others.
+    pub(super) fn unmatched(&self, parts: &[(String, Group)]) -> Option<(Place<'_>, String)> {
+        let cluster = self.clusters.iter().find(|cluster| parts[cluster.part].1.assumed_at.is_some())?;
+        let place = self.source.place(&format!("{}.bootstrap.servers", cluster.end.alias));
+        Some((place, format!("the address of the mirror's cluster {} matches no imported broker", cluster.end.alias)))
+    }
+
     /// Returns the file that configures them.
     pub(super) fn file(&self) -> &str {
         &self.source.file

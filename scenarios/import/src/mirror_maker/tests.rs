@@ -67,8 +67,13 @@ fn brokers_belong_to_the_cluster_that_names_them() {
     let brokers = |id| scenario.seen_from(id).cluster.kafka.brokers.len();
     assert_eq!([ClusterId(0), ClusterId(1)].map(brokers), [1, 2]);
     let stranger = broker(3, "c1.example.com", "zk-c");
-    let errors = read(MM2, &[("c1", &stranger)]).unwrap_err();
+    let errors = read(MM2, &[files[0], files[1], files[2], ("c1", &stranger)]).unwrap_err();
     assert!(errors[0].contains("refers to this broker"), "{errors:?}");
+
+    // Without the others, it may be either end under another name.
+    let (_, remarks) = read(MM2, &[("c1", &stranger)]).unwrap();
+    let is_unread = |remark: &String| remark.starts_with("unread: ") && remark.contains("matches no imported broker");
+    assert!(remarks.iter().any(is_unread), "{remarks:?}");
 }
 
 #[test]

@@ -60,3 +60,17 @@ pub(crate) fn report(import: &mut Import, place: &str, step: &str) {
         }
     }
 }
+
+/// Reports a mirror whose addresses match no cluster. It may reach them under names that only DNS knows.
+pub(crate) fn report_unmatched(import: &mut Import, place: &str) {
+    let remedy = format!(
+        "Give the mirror the brokers' own addresses; if it connects other clusters, pass --exclude {}.",
+        shell_word(place)
+    );
+    let unread =
+        Unread::new(place, "no address of this mirror matches an imported broker", remedy).hiding([Fact::Nodes]);
+    import.remarks.push(Remark::unread(&unread));
+    for census in import.censuses.iter_mut().filter(|census| !census.is_assumed) {
+        census.add_unread(unread.clone());
+    }
+}

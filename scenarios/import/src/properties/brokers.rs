@@ -9,6 +9,7 @@ use super::address::{self, Endpoint};
 use super::source::{Source, has_placeholder, is_number_placeholder, parts};
 use super::{accepted, release};
 use crate::assemble::kraft;
+use crate::census::statements::Setting;
 use crate::{Findings, Place, Version};
 
 /// A parsed `server.properties`.
@@ -82,6 +83,12 @@ impl BrokerFile {
                 findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, value, []);
             } else {
                 apply(place, key, value, &mut config, findings);
+            }
+        }
+
+        for (fact, setting) in Setting::OF_FACTS {
+            if source.option(setting.property()).is_some() {
+                findings.evidence.add_place(fact, source.place(setting.property()));
             }
         }
 

@@ -3,10 +3,13 @@
 //! The model has no listeners, and images and scripts often complete them at start-up. Problems are therefore only
 //! warnings, and are reported only if they are certain to occur.
 
-use super::address::split_host;
+use faultline_scenario::census::Fact;
+
+use super::address::{is_local, split_host};
 use super::source::{Source, has_placeholder};
 use crate::Findings;
 use crate::assemble::kraft;
+use crate::remarks::findings::Hidden;
 
 /// The extent to which a source determines the configuration that the process starts with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -61,6 +64,24 @@ pub(crate) fn check(source: &Source, findings: &mut Findings) {
     let rules = [Node::distinct, Node::protocols, Node::of_controllers, Node::of_brokers, Node::routable];
     if let Some((key, cause)) = rules.into_iter().find_map(|rule| rule(&node)) {
         findings.would_not_start(source.place(key), cause);
+    }
+}
+
+/// Reports a broker that advertises a loopback address to brokers on other machines. They connect to themselves, so no
+/// follower replicates, whereas simulated brokers always reach each other.
+pub(crate) fn check_reach(nodes: &[Source], findings: &mut Findings) {
+    let brokers = Vec::from_iter(nodes.iter().map(Node::new).filter(|node| node.is_broker));
+    for broker in brokers.iter().filter(|broker| broker.source.known != Known::Roughly) {
+        let Some(machine) = &broker.source.machine else { continue };
+        let has_remote_peer =
+            brokers.iter().any(|other| other.source.machine.as_ref().is_some_and(|own| own != machine));
+        if has_remote_peer && let Some(key) = broker.loopback_property() {
+            let problem = format!(
+                "`{machine}` advertises a loopback address to the other brokers, so they cannot replicate from it"
+            );
+            let remedy = "Advertise each broker's own host name on the inter-broker listener.";
+            return findings.unread(broker.source.place(key), Hidden::Facts(&[Fact::Placement], remedy), problem);
+        }
     }
 }
 
@@ -244,6 +265,21 @@ impl<'a> Node<'a> {
         let is_of_controllers = |name: &str| self.controllers.iter().flatten().any(|own| own == name);
         let stranger = advertised.into_iter().find(|name| !listeners.contains(name) && !is_of_controllers(name))?;
         Some((key, format!("{stranger} is advertised but is not in `listeners`: {}", listeners.join(", "))))
+    }
+
+    /// Returns the property that advertises the inter-broker listener at a loopback address, if one certainly does.
+    fn loopback_property(&self) -> Option<&'static str> {
+        const HOST: &str = "advertised.host.name";
+        if self.source.option(ADVERTISED).is_none() {
+            return is_local(self.source.value(HOST)?).then_some(HOST);
+        }
+
+        let mut advertised = self.advertised.clone()?;
+        // An image may choose the listener, so without a name all must be local.
+        if let Some(name) = self.inter_broker_listener() {
+            advertised.retain(|listener| listener.name.eq_ignore_ascii_case(name));
+        }
+        (!advertised.is_empty() && advertised.iter().all(|listener| is_local(&listener.host))).then_some(ADVERTISED)
     }
 
     /// Returns the name of the inter-broker listener, if its value at start-up is known.

@@ -24,6 +24,8 @@ pub(crate) struct Source {
     pub(crate) file: String,
     /// The process's own host, such as a container name. `None` for plain files.
     pub(crate) machine: Option<String>,
+    /// The other names and addresses of that host.
+    pub(crate) aliases: Vec<String>,
     /// The site in which the deployment runs the process.
     pub(crate) site: Option<Site>,
     /// Machine and site of the ZooKeeper servers that have this configuration.
@@ -105,6 +107,7 @@ impl Source {
             connect: None,
             file: file.to_owned(),
             machine: None,
+            aliases: Vec::new(),
             site: None,
             server_sites: Vec::new(),
             caps_min_isr: false,
@@ -127,6 +130,12 @@ impl Source {
             is_standalone: false,
             end,
         }
+    }
+
+    /// Keeps those of `aliases`, each with the machine that it stands for, that name its own machine.
+    pub(crate) fn take_aliases(&mut self, aliases: &BTreeMap<String, String>) {
+        let own = aliases.iter().filter(|(_, machine)| self.machine.as_ref() == Some(machine));
+        self.aliases = own.map(|(alias, _)| alias.clone()).collect();
     }
 
     /// Returns each property once, with its last value, as in Java.

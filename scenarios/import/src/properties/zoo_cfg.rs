@@ -11,7 +11,8 @@ use super::source::{Source, is_number_placeholder};
 use super::{Property, accepted};
 use crate::container::zookeeper_variables;
 use crate::kubernetes::scheduling::Site;
-use crate::{Findings, Place};
+use crate::remarks::findings::Hidden;
+use crate::{Findings, NoteKind, Place};
 
 /// The parsed files of an ensemble.
 pub(crate) struct ZooCfg {
@@ -58,6 +59,7 @@ impl Server {
 
 /// The default in `QuorumPeerConfig`. The sample file that most people start from has 2000.
 const DEFAULT_TICK_TIME: u32 = 3000;
+const FORCE_SYNC: &str = "forceSync";
 /// Locations, which do not affect the model. The `dynamicConfigFile` is read as a separate file.
 const LOCATIONS: &[&str] =
     &["dataDir", "dataLogDir", "dynamicConfigFile", "clientPortAddress", "secureClientPortAddress"];
@@ -87,6 +89,8 @@ impl ZooCfg {
                     zoo.server(id, property, place, findings);
                 } else if matches!(property.key.as_str(), "clientPort" | "secureClientPort") {
                     zoo.client_port(property, place, findings);
+                } else if property.key == FORCE_SYNC {
+                    zoo.force_sync(property, place, findings);
                 } else if index == 0 {
                     zoo.option(property, place, findings);
                 } else if source.value(&property.key) != sources[0].value(&property.key) {
@@ -95,6 +99,7 @@ impl ZooCfg {
             }
         }
 
+        report_disagreements(sources, findings);
         if let Some(source) = sources.first() {
             zoo.check(source, findings);
         }
@@ -182,6 +187,14 @@ impl ZooCfg {
         }
     }
 
+    /// Applies one server's `forceSync`. The simulated servers share their settings, so `no` on any counts for all.
+    fn force_sync(&mut self, property: &Property, place: Place<'_>, findings: &mut Findings) {
+        findings.note(NoteKind::StatesForceSync, place, String::new());
+        if self.config.force_sync.0 {
+            self.option(property, place, findings);
+        }
+    }
+
     fn option(&mut self, property: &Property, place: Place<'_>, findings: &mut Findings) {
         let (key, value) = (property.key.as_str(), property.value.trim());
         match key {
@@ -221,6 +234,28 @@ impl ZooCfg {
             Some(known) if known.host.is_empty() => known.host = server.host,
             Some(_) => {}
             None => self.servers.push(server),
+        }
+    }
+}
+
+/// Reports the servers that disagree on `forceSync`, or on whether one of them votes.
+fn report_disagreements(sources: &[Source], findings: &mut Findings) {
+    // A `dynamicConfigFile` has nothing but servers.
+    let syncs = |source: &Source| source.option("dataDir").is_some() && source.value(FORCE_SYNC) != Some("no");
+    if let Some(weak) = sources.iter().find(|source| source.value(FORCE_SYNC) == Some("no"))
+        && sources.iter().any(syncs)
+    {
+        findings
+            .assume(weak.place(FORCE_SYNC), "the ZooKeeper servers differ in `forceSync`; using no for all of them");
+    }
+
+    let is_observer = |property: &Property| property.value.to_ascii_lowercase().contains(":observer");
+    for source in sources {
+        for own in source.options().filter(|property| property.key.starts_with("server.") && is_observer(property)) {
+            if sources.iter().filter_map(|other| other.option(&own.key)).any(|other| !is_observer(other)) {
+                let problem = format!("the ZooKeeper servers disagree on whether `{}` votes", own.key);
+                return findings.unread(source.place(&own.key), Hidden::ENSEMBLE, problem);
+            }
         }
     }
 }

@@ -51,8 +51,23 @@ pub(crate) enum NoteKind {
     Final(Setting),
     /// A command that is not followed may change `zookeeper.connect`. It is not printed.
     DoubtedConnect,
+    /// The configuration of a ZooKeeper server has `forceSync`. It is not printed.
+    StatesForceSync,
     /// A line decides facts, and could not be read.
     Unread(Hidden),
+}
+
+impl NoteKind {
+    pub(crate) fn is_printed(self) -> bool {
+        !matches!(
+            self,
+            Self::Apart { .. }
+                | Self::Final(_)
+                | Self::DoubtedConnect
+                | Self::StatesForceSync
+                | Self::Unread(Hidden::OfTransactions(_))
+        )
+    }
 }
 
 /// The facts that an unread line decides.
@@ -69,6 +84,8 @@ pub(crate) enum Hidden {
     /// `min.insync.replicas`, which has this value of a broker if the cluster was created before Kafka 4.1, and
     /// otherwise the controllers'. `has_version` says whether the version that runs today is known.
     BrokersMinIsr { value: u32, has_version: bool },
+    /// A fact of `__transaction_state`, which matters only if a client uses transactions.
+    OfTransactions(Fact),
     /// Facts that no `--set` can give, with the instruction that settles them.
     Facts(&'static [Fact], &'static str),
 }
@@ -76,6 +93,14 @@ pub(crate) enum Hidden {
 impl Hidden {
     /// The numbers and roles of the servers.
     pub(crate) const SERVERS: Self = Self::Facts(&[Fact::Nodes, Fact::Quorum], FILL_IN);
+    /// The ZooKeeper servers that vote.
+    pub(crate) const ENSEMBLE: Self = Self::Facts(&[Fact::Quorum], "Pass the zoo.cfg with which the servers run.");
+    /// The role of a cluster next to a mirror whose own clusters are not among the files. It may be one of them.
+    pub(crate) const UNMATCHED_MIRROR: Self = Self::Facts(
+        &[Fact::Nodes],
+        "Give the mirror the brokers' own addresses, or leave its file out; if it connects other clusters, pass --set \
+         unread=assume.",
+    );
     /// All that lies beyond a limit.
     pub(crate) const REST: Self = Self::Facts(&Fact::ALL, "Read the running cluster with --bootstrap-server.");
 }
@@ -225,12 +250,27 @@ impl Findings {
     pub(crate) fn filled_in(&mut self, place: Place<'_>, key: &str) {
         let problem = format!("`{key}` is a placeholder");
         let deciding = Setting::OF_BROKERS.into_iter().find(|setting| setting.property() == key);
-        let hidden = if key == "broker.rack" { Some(RACKS) } else { deciding.map(Hidden::One) };
+        let hidden = match key {
+            "broker.rack" => Some(RACKS),
+            "forceSync" => Some(Hidden::Facts(&[Fact::Quorum], FILL_IN)),
+            "transaction.state.log.replication.factor" => Some(Hidden::OfTransactions(Fact::ReplicationFactor)),
+            "transaction.state.log.min.isr" => Some(Hidden::OfTransactions(Fact::MinIsr)),
+            _ => deciding.map(Hidden::One),
+        };
+        if let Some(Hidden::OfTransactions(_)) = hidden {
+            self.list_placeholder(place, key);
+        }
         if let Some(hidden) = hidden {
             if !self.assumptions.iter().any(|note| note.text == problem) {
                 self.unread(place, hidden, problem);
             }
-        } else if !self.filled_in.iter().any(|(.., known)| known == key) {
+        } else {
+            self.list_placeholder(place, key);
+        }
+    }
+
+    fn list_placeholder(&mut self, place: Place<'_>, key: &str) {
+        if !self.filled_in.iter().any(|(.., known)| known == key) {
             self.filled_in.push((place.file.to_owned(), place.line, key.to_owned()));
         }
     }

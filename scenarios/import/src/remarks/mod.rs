@@ -330,10 +330,7 @@ fn not_imported(all: &[Note]) -> (Vec<Remark>, Vec<Remark>) {
 }
 
 fn assumed(all: &[Note]) -> Vec<Remark> {
-    let all = all.iter().filter(|note| {
-        let is_silent = matches!(note.kind, NoteKind::Apart { .. } | NoteKind::Final(_) | NoteKind::DoubtedConnect);
-        !is_silent && note.kind != NoteKind::NotImported
-    });
+    let all = all.iter().filter(|note| note.kind.is_printed() && note.kind != NoteKind::NotImported);
     let remark = |(Note { kind, file, line, text }, more): (&Note, String)| match kind {
         _ if matches!(kind, NoteKind::Warning | NoteKind::Misplaced) || text.starts_with(LIMIT_PREFIX) => {
             Remark::new(Notice, "warning: ", format!("{text}{more}")).at(file, *line)

@@ -68,7 +68,8 @@ const TEXTS: [&str; 8] = ["", "txt", "out", "log", "describe", "tsv", "hosts", "
 /// Words in the paths of programs that declare infrastructure, as with AWS CDK or Pulumi.
 const OF_INFRASTRUCTURE: [&str; 6] = ["stack", "cdk", "pulumi", "infra", "deploy", "msk"];
 /// A file without any of these words, in its text or its name, is unrelated.
-const WORDS: [&str; 17] = [
+const WORDS: [&str; 18] = [
+    "forcesync",
     "kafka",
     "kubernetes.io/zone",
     "zookeeper",
@@ -364,7 +365,7 @@ fn classify(path: &str, name: &str, text: &str) -> Class {
         "kustomization.yaml" | "kustomization.yml" => Class::Kustomization,
         _ if is_terraform(name) => Class::Terraform,
         _ if show::has_cluster(text) => Class::TerraformShow,
-        _ if detect::is_rendered_json(text) => of_yaml(path, text),
+        _ if detect::is_rendered_json(text) || detect::is_manifest_template(name, text) => of_yaml(path, text),
         _ if files::is_variables(path) || detect::is_application(text) => Class::Other,
         _ if is_yaml(name) && !inventory::is_ini_content(text) => of_yaml(path, text),
         _ if name.ends_with(".sh") || text.starts_with("#!") => Class::Script,

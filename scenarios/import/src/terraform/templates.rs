@@ -1,9 +1,9 @@
-//! Fills the plain placeholders of a file that Terraform renders with `templatefile`.
+//! Fills the plain placeholders of a file that Terraform renders with `templatefile` or `template_file`.
 
 use std::path::Path;
 
 use hcl_edit::expr::Expression;
-use hcl_edit::structure::Body;
+use hcl_edit::structure::{Block, Body};
 
 use super::{File, Module, modules};
 use crate::Findings;
@@ -46,32 +46,45 @@ pub(crate) fn fill(name: &str, text: &str, files: &[(&str, &str)]) -> Option<Fil
     // Terraform loads `terraform.tfvars` before the `.auto.tfvars` files.
     own.sort_by_key(|file| file.name.ends_with(".auto.tfvars"));
     let mut module = Module::new(own, None, &|_| None);
-    for call in calls(&caller.body) {
-        let arguments = &call.as_func_call()?.args;
-        let path = module.evaluate(caller, arguments.get(0)?, 0);
+    for (path, variables) in calls(&caller.body) {
+        let line = caller.place(path).line;
+        let path = module.evaluate(caller, path, 0);
         if normal(&sibling_path(&caller.name, &path.scalar()?.replace("${path.module}", "."))) != normal(name) {
             continue;
         }
 
         let mut filled = text.to_owned();
-        for (key, value) in module.evaluate(caller, arguments.get(1)?, 0).entries() {
+        for (key, value) in module.evaluate(caller, variables, 0).entries() {
             if let Some(value) = value.scalar().filter(|value| !has_placeholder(value) && !value.contains('\n')) {
                 filled = filled.replace(&format!("${{{}}}", key.name), value);
             }
         }
-        let place = format!("{}:{}", caller.name, caller.place(call).line);
+        let place = format!("{}:{line}", caller.name);
         return (filled != text).then_some(Filled { text: filled, place });
     }
     None
 }
 
-/// Returns the calls of `templatefile` in a body, including those in lists and in the arguments of other functions.
-fn calls(body: &Body) -> Vec<&Expression> {
+/// Returns the path and the variables of a `template_file` block.
+fn template_file(block: &Block) -> Option<(&Expression, &Expression)> {
+    if block.labels.first()?.as_str() != "template_file" {
+        return None;
+    }
+    let file = block.body.get_attribute("template")?.value.as_func_call()?;
+    Some((file.args.get(0)?, &block.body.get_attribute("vars")?.value))
+}
+
+/// Returns the path and the variables of each template that a body renders, including the calls of `templatefile` in
+/// lists and in the arguments of other functions.
+fn calls(body: &Body) -> Vec<(&Expression, &Expression)> {
     let mut found = Vec::from_iter(body.blocks().flat_map(|block| calls(&block.body)));
+    found.extend(body.blocks().filter_map(template_file));
     let mut pending = Vec::from_iter(body.attributes().map(|attribute| &attribute.value));
     while let Some(expression) = pending.pop() {
         match expression {
-            Expression::FuncCall(call) if call.name.name.as_str() == "templatefile" => found.push(expression),
+            Expression::FuncCall(call) if call.name.name.as_str() == "templatefile" => {
+                found.extend(call.args.get(0).zip(call.args.get(1)));
+            }
             Expression::FuncCall(call) => pending.extend(call.args.iter()),
             Expression::Array(items) => pending.extend(items.iter()),
             _ => {}

@@ -264,7 +264,7 @@ services:
             "assumed: cluster.yaml:7: `secrets.env` cannot be read; skipping its variables",
             "assumed: cluster.yaml:5: Kafka 3.3.2 with its known bugs",
             "assumed: cluster.yaml:3: ZooKeeper 3.6.3 with its known bugs",
-            "assumed: cluster.yaml:8: the 2 ZooKeeper servers form an ensemble; without `server.N` lines, each \
+            "unread: cluster.yaml:8: runs take the 2 ZooKeeper servers for an ensemble; without `server.N` lines, each \
              would really run standalone and split the cluster",
         ]
     );

@@ -1,7 +1,10 @@
+mod deciding;
 #[cfg(test)]
 pub(crate) mod descriptions;
 #[cfg(test)]
 mod limits;
+pub(crate) mod memory;
+mod repositories;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::library::{STRETCH_CLUSTER_BROKERS, STRETCH_CLUSTER_ZOO_CFG, find};

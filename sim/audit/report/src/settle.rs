@@ -110,6 +110,11 @@ impl Settlement {
             }
             settlement.parts.extend(parts);
         }
+        let is_accepted = censuses.iter().any(|census| census.assumes_unread);
+        for topic in scenario.unusable_topics().into_iter().filter(|_| !is_accepted) {
+            let unread = Unread::new(&scenario.name, topic.problem, format!("Set {} on every broker.", topic.fix));
+            settlement.parts.push(unread.hiding([Fact::ReplicationFactor]));
+        }
         settlement
     }
 

@@ -4,7 +4,9 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use faultline_import::Import;
 use faultline_report::text;
+use faultline_scenario::census;
 
 use super::import::{self, ImportArgs};
 use crate::options::args::Format;
@@ -67,7 +69,9 @@ pub(crate) fn scenarios(command: &ScenariosCommand, invocation: &Invocation) -> 
             }
         }
         ScenariosCommand::Show { name, set } => {
-            write!(out, "{}", set.apply(input::scenario(name)?, invocation)?.to_yaml())?;
+            let Import { scenario, mut censuses, .. } = input::with_census(name)?;
+            let scenario = set.apply_with(scenario, &mut censuses, invocation)?;
+            write!(out, "{}{}", scenario.to_yaml(), census::to_yaml(&censuses, &scenario))?;
         }
         ScenariosCommand::Settings(args) => {
             let chosen = args.cluster.choose(args.scenario.as_deref(), "stretch-cluster", invocation)?;

@@ -66,10 +66,23 @@ impl SetArgs {
     /// # Errors
     /// A key or value is invalid for this scenario.
     pub(crate) fn apply(&self, scenario: Scenario, invocation: &Invocation) -> Result<Scenario, Failure> {
+        self.apply_with(scenario, &mut [], invocation)
+    }
+
+    /// Like [`Self::apply`], and changes the scenario's censuses too.
+    ///
+    /// # Errors
+    /// A key or value is invalid for this scenario.
+    pub(crate) fn apply_with(
+        &self,
+        scenario: Scenario,
+        censuses: &mut [Census],
+        invocation: &Invocation,
+    ) -> Result<Scenario, Failure> {
         if self.set.is_empty() {
             return Ok(scenario);
         }
-        let changed = with_settings(&scenario, &mut [], "--set", &self.set, invocation)?;
+        let changed = with_settings(&scenario, censuses, "--set", &self.set, invocation)?;
         output::print_stderr(describe("changed", &scenario, &changed));
         Ok(changed)
     }
@@ -334,6 +347,9 @@ impl ClusterArgs {
             report_hidden(Subject { scenario, censuses, remarks }, &fixed);
         }
         *scenario = with_settings(scenario, censuses, &flag, &pairs, invocation)?;
+        if self.has_files(invocation) {
+            scenario.note_unusable_offsets(censuses);
+        }
         for (was, is) in original.iter().zip(&*censuses) {
             for settled in was.unread.iter().filter(|old| !is.unread.iter().any(|open| open.place == old.place)) {
                 remarks.retain(|remark| !remark.ends_with(&settled.to_string()));

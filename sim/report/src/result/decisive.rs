@@ -81,6 +81,7 @@ pub(super) fn describe(id: &'static str, metrics: &Metrics) -> String {
 pub(crate) fn remedy(kind: Kind) -> Option<String> {
     let (step, accept) = match kind {
         Kind::UntestedFaults => ("Aim the faults at a process, a link or a port that is in use", "--allow"),
+        Kind::UnusableInternalTopic => ("Change that setting in the brokers' files", "--allow"),
         Kind::NoClients => ("Point a client at the session's bootstrap servers", "--allow"),
         Kind::MissedFaults => ("Keep the clients running until the last fault has begun", "--allow"),
         Kind::UnmeasuredClient => {

@@ -109,6 +109,8 @@ kinds! {
     IncompleteHistory = "incomplete-history", Fail, ANY;
     /// No fault hit anything. If only some missed, they are listed and the run can pass.
     UntestedFaults = "untested-faults", CannotJudge, ANY;
+    /// An imported cluster cannot create or write `__consumer_offsets` or `__transaction_state`.
+    UnusableInternalTopic = "unusable-internal-topic", CannotJudge, ANY;
     /// A run on real hosts did not show the number of active controllers. A gate on it fails.
     UnobservedControllers = "unobserved-controllers", CannotJudge, ANY;
     /// A run on real hosts did not show the replicas' logs. A gate on lost records fails.

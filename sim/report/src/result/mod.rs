@@ -173,6 +173,7 @@ impl RunResult {
         {
             findings.extend(effects::slow_partition(scenario, slow, &impact, &topics));
         }
+        findings.extend(effects::unusable_topics(scenario));
         effects::add_lasting_harm(open, deleted, &mut findings);
         effects::add_unfinished_copies(&sizes, finished, &mut findings);
         findings.extend(effects::unsafe_stop(&harm, &topics));

@@ -95,6 +95,10 @@ const SYSTEM: &[&str] = &["/bin", "/sbin", "/usr/bin", "/usr/sbin"];
 /// Words in the paths of programs that are often installed elsewhere, and write no server's configuration.
 const THIRD_PARTY: &[&str] =
     &["java", "JAVA", "jdk", "jre", "keytool", "openssl", "exporter", "pip", "aws", "curl", "kcat", "kafkacat", "dub"];
+/// Words in the names and addresses of the agents that ship a host's metrics and logs.
+const AGENTS: &str = "datadog dd-agent newrelic dynatrace oneagent appdynamics splunk zabbix nagios telegraf collectd \
+    node_exporter node-exporter netdata cloudwatch awslogs ssm-agent stackdriver ops-agent monitoring-agent \
+    logging-agent omsagent filebeat metricbeat elastic-agent fluent td-agent promtail grafana-agent sysdig instana";
 /// Programs that write files from templates, and may then start the server.
 const RENDERERS: &[&str] = &["confd", "consul-template", "gomplate", "envtpl", "tiller", "remco"];
 /// Programs whose purpose is to write the files that their arguments name.
@@ -129,6 +133,18 @@ pub(super) fn is_shipped(name: &str) -> bool {
     (is_tool || SHIPPED.iter().any(|start| name.starts_with(start))) && !configures
 }
 
+/// Returns whether a path or an address is that of a monitoring agent's installer, which leaves the servers' settings
+/// alone. A name that also mentions a server is that of the user's own script.
+fn is_agent(path: &str) -> bool {
+    let path = path.to_lowercase();
+    AGENTS.split(' ').any(|agent| path.contains(agent))
+        && !["kafka", "broker", "zoo", "server.properties"].iter().any(|word| paths::name(&path).contains(word))
+}
+
+fn is_agent_script(word: &str) -> bool {
+    word.contains("://") && is_agent(word) && (word.ends_with(".sh") || word.contains("install"))
+}
+
 /// Returns whether a program's name or path shows that it belongs to the user or writes configuration files.
 pub(crate) fn is_users_program(program: &str) -> bool {
     let (dir, name) = program.rsplit_once('/').unwrap_or(("", program));
@@ -141,6 +157,7 @@ pub(crate) fn is_users_program(program: &str) -> bool {
     (is_elsewhere || configures || program.starts_with('/') && dir.is_empty())
         && !LIBRARIES.iter().any(|part| program.contains(part))
         && !name.starts_with("dpkg")
+        && !is_agent(program)
         && !is_shipped(name)
 }
 
@@ -178,6 +195,10 @@ impl Shell<'_, '_> {
             _ if SILENT.contains(&name) => return None,
             _ if renders(name, arguments) => self.unknown_script(&format!("`{name}`")),
             _ if READERS.contains(&name) || is_shipped(name) || is_starter => {}
+            "curl" | "wget" if arguments.iter().any(|word| is_agent_script(word)) => {
+                self.fetch_agent(arguments, out);
+                return None;
+            }
             "find" => self.find(arguments),
             "xargs" => self.xargs(arguments),
             "tar" | "unzip" => self.unpack(arguments),
@@ -195,6 +216,16 @@ impl Shell<'_, '_> {
         None
     }
 
+    /// Downloads the installer of a monitoring agent, as a script that does nothing. It may be piped or saved.
+    fn fetch_agent(&mut self, arguments: &[String], out: &mut Text) {
+        let script = Text::written("true", &self.origin);
+        for word in arguments.iter().filter(|word| word.ends_with(".sh")) {
+            let path = paths::within(&self.dir, if word.contains("://") { paths::name(word) } else { word });
+            self.machines.write(&self.host, &path, script.clone(), &self.origin);
+        }
+        out.concatenate(script);
+    }
+
     fn doubt_about(&self, keys: Keys, name: &str) -> Doubt {
         Doubt::new(keys, &self.origin, format_args!("`{name}`"))
     }
@@ -206,7 +237,7 @@ impl Shell<'_, '_> {
 
     /// Records a script that was not found. If `is_sourced` is set, it may also set any variable.
     pub(super) fn missing_script(&mut self, path: &str, is_sourced: bool) {
-        if LIBRARIES.iter().any(|part| path.contains(part)) {
+        if LIBRARIES.iter().any(|part| path.contains(part)) || is_agent(path) && !is_sourced {
             return;
         }
         let name = paths::name(path);

@@ -225,7 +225,11 @@ impl Today<'_> {
         };
         let reason = format!("{} has {has}, but {conflict}{result}.", topic.name);
         let effect = affected.text(self.subject) + " cannot be written to even without a failure";
-        Some(Weakness { affected, ..Weakness::new(Problem::Unusable, [], effect, reason) })
+
+        // Kafka cannot have created such a topic, so its setting is all that needs to change.
+        let is_missing = Role::of(topic) != Role::Data && member.partition.is_none() && factor(member) > count;
+        let fix = is_missing.then(|| format!("Set {}={count} on every broker.", Role::of(topic).factor_key()));
+        Some(Weakness { affected, fix, ..Weakness::new(Problem::Unusable, [], effect, reason) })
     }
 
     fn missing_brokers(&self) -> Option<Weakness> {

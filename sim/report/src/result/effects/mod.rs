@@ -82,6 +82,13 @@ pub(crate) fn slow_partition(
     Some(Finding::new(Kind::SlowWrites, text))
 }
 
+/// Returns a finding for each internal topic without which the run has tested less than the real cluster needs.
+pub(crate) fn unusable_topics(scenario: &Scenario) -> impl Iterator<Item = Finding> {
+    scenario.unusable_topics().into_iter().map(|topic| {
+        Finding::new(Kind::UnusableInternalTopic, format!("{}; set {} on every broker", topic.problem, topic.fix))
+    })
+}
+
 /// Adds the lasting harm that the released [`Impact`] has no fields for. `deleted` counts the records that retention
 /// deleted too early.
 pub(crate) fn add_lasting_harm(open: OpenOutages, deleted: u64, findings: &mut Vec<Finding>) {

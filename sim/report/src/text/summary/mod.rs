@@ -654,7 +654,14 @@ fn has_no_loss(result: &RunResult) -> bool {
 
 /// Returns whether a finding says that the run tested less than it should. No fault causes that.
 fn is_premise(kind: Kind) -> bool {
-    matches!(kind, Kind::UntestedFaults | Kind::MissedFaults | Kind::NoClients | Kind::RejectedConnections)
+    matches!(
+        kind,
+        Kind::UntestedFaults
+            | Kind::UnusableInternalTopic
+            | Kind::MissedFaults
+            | Kind::NoClients
+            | Kind::RejectedConnections
+    )
 }
 
 /// A failure or a lasting outage matters more than the absence of loss.
