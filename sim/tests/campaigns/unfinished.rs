@@ -88,7 +88,10 @@ fn send(signal: &str, child: &Child) {
 
 #[test]
 fn an_interrupted_campaign_passes_in_no_format() {
-    for line in ["survey small.yaml --seeds 100000", "fuzz small.yaml --fault-budget none --profile clock --for 1h --max-lost 0"] {
+    for line in [
+        "survey small.yaml --seeds 100000",
+        "fuzz small.yaml --fault-budget none --profile clock --for 1h --max-lost 0",
+    ] {
         let campaign = Campaign::new();
         let text =
             assert_exit(&campaign.interrupt(&format!("{line} --jobs 1 --out out --annotate github"), "-TERM"), 143);
@@ -123,7 +126,10 @@ fn a_campaign_that_an_error_ends_passes_in_no_format() {
     let campaign = Campaign::new();
     // The search stores its corpus there after the first generation.
     write(campaign.0.path(), "out/corpus", "");
-    let text = assert_exit(&campaign.run("fuzz small.yaml --fault-budget none --profile clock --strategy guided --out out"), 2);
+    let text = assert_exit(
+        &campaign.run("fuzz small.yaml --fault-budget none --profile clock --strategy guided --out out"),
+        2,
+    );
     assert!(text.starts_with("CANNOT JUDGE  "), "{text}");
     campaign.assert_files_are_not_green("was ended by an error after ");
 }

@@ -9,7 +9,7 @@ use clap::{Command, CommandFactory, value_parser};
 
 use super::read_files::read_by;
 use crate::common::{
-    all_output, assert_contains, assert_exit, assert_refused, command, sim_line, test_dir, text, write,
+    all_output, assert_contains, assert_exit, assert_refused, command, errors, sim_line, test_dir, text, write,
 };
 
 const BASE: &str = "name: base

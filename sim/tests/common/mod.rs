@@ -90,6 +90,19 @@ pub(crate) fn assert_exit(output: &Output, status: i32) -> String {
     text(output)
 }
 
+/// Asserts that the exit status is that of the verdict with which standard output begins, and returns that output.
+#[track_caller]
+pub(crate) fn assert_verdict_status(output: &Output) -> String {
+    let text = text(output);
+    let status = match text.split_once("  ").map(|(verdict, _)| verdict) {
+        Some("PASS" | "DEGRADED" | "GOAL MET" | "SAFE") => 0,
+        Some("FAIL" | "GOAL MISSED" | "UNSAFE") => 1,
+        Some("CANNOT JUDGE") => 2,
+        _ => panic!("the output begins with no verdict:\n{}", all_output(output)),
+    };
+    assert_exit(output, status)
+}
+
 /// Asserts exit status 2, with `expected` in standard error.
 #[track_caller]
 pub(crate) fn assert_refused(output: &Output, expected: &str) {

@@ -139,8 +139,7 @@ fn the_stored_campaigns_keep_their_results() {
         (
             "f5854cfa",
             "keys.yaml --fault-budget one-site --max-lost 0 --allow-known-bugs --seeds 0..4",
-            // The failed seed runs again, because a stored decision on known bugs may have excused a loss.
-            json!({FOURTH: 2, sim::build_identity(): 2}),
+            json!({FOURTH: 3, sim::build_identity(): 1}),
         ),
     ];
     for (release, flags, builds) in campaigns {

@@ -296,8 +296,10 @@ fn position_of_copy(observation: &Value) -> Option<usize> {
 fn a_deposed_controllers_request_may_arrive_after_the_copy() {
     // The brokers have the ids below those of the KRaft controllers.
     let is_late = |what: &Value| what["kind"] == "control_request" && what["controller"].as_u64() < Some(100);
-    let observations =
-        after_the_copy(include_str!("../data/runs/request-after-copy.yaml"), "--seed 1294 --start-up-seed 180 --allow unsafe-stop");
+    let observations = after_the_copy(
+        include_str!("../data/runs/request-after-copy.yaml"),
+        "--seed 1294 --start-up-seed 180 --allow unsafe-stop",
+    );
     assert!(observations.iter().any(|what| is_late(what) && what["applied"] == true));
 }
 

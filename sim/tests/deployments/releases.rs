@@ -113,7 +113,8 @@ fn kraft_elects_uncleanly_only_since_3_9() {
     let old = run("last-replica-killed.yaml --set kafka.version=3.8.1");
     old.line(&["no acknowledged record was lost"]);
     old.line(&["warning: Kafka 3.8.1 ignores `unclean.leader.election.enable` in KRaft mode"]);
-    run("last-replica-killed.yaml --set kafka.version=3.9.2").line(&["Cause", "unclean.leader.election.enable=true"]);
+    run("last-replica-killed.yaml --set kafka.version=3.9.2 --allow lost-records")
+        .line(&["Cause", "unclean.leader.election.enable=true"]);
 }
 
 #[test]
@@ -152,7 +153,8 @@ fn a_broker_shuts_down_if_it_cannot_report_a_failed_directory() {
 #[test]
 fn a_delayed_isr_expansion_cannot_add_a_broker_that_has_lost_its_disk() {
     for flags in ["", "--set phases.random_timers=false"] {
-        let (status, printed) = sim(&format!("run stale-isr-expansion.yaml --seed 1 --format json {flags}"), &[]);
+        let (status, printed) =
+            sim(&format!("run stale-isr-expansion.yaml --seed 1 --allow unsafe-stop --format json {flags}"), &[]);
         assert_eq!(status, Some(0), "{flags}");
         let lines: Vec<Value> = printed.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
         let is_refusal = |line: &Value| line["what"]["kind"] == "isr_change_end" && line["what"]["stored"].is_null();

@@ -78,8 +78,8 @@ fn a_reader_that_cannot_keep_up_neither_passes_nor_recovers() {
     line_with(&alone, &["DEGRADED", "did not catch up under load"]);
     let group =
         workload("{host: reader, group: g}") + "\ncluster: {kafka: {options: {offsets.topic.replication.factor: 1}}}";
-    let text = sim(&group, "run case.yaml -v", 0);
-    line_with(&text, &["DEGRADED", "NO RECOVERY"]);
+    let text = sim(&group, "run case.yaml -v", 1);
+    line_with(&text, &["FAIL", "NO RECOVERY"]);
     line_with(&text, &["Rerun with", "--set consumer.receive.buffer.bytes=-1", "the cluster recovers"]);
     assert!(!text.contains("ause unknown"), "{text}");
     assert!(sim(&group, "run case.yaml -v --rate 18", 0).starts_with("PASS"));
@@ -118,7 +118,7 @@ fn a_follower_that_catches_up_slowly_has_recovered() {
     let lines = parse_lines(&sim(&fault("fault: cut"), "run case.yaml --rate 18 --set acks=1 --format json", 0));
     let recovery = lines.iter().find_map(|line| line["recovery_ns"].as_u64()).unwrap() / 1_000_000_000;
     assert!((550..800).contains(&recovery), "{recovery} s");
-    let predicted = capacity("case.yaml --throughput 1.8MB/s", 0)["recoveries"][1]["catch_up_s"].as_u64().unwrap();
+    let predicted = capacity("case.yaml --throughput 1.8MB/s", 1)["recoveries"][1]["catch_up_s"].as_u64().unwrap();
     assert!((predicted / 30).abs_diff(recovery) < recovery / 4, "{predicted} s per hour against {recovery} s");
 }
 
@@ -156,7 +156,7 @@ fn the_audit_misses_its_goal_unless_replication_keeps_up_and_catches_up() {
 fn the_audit_checks_a_mirror_too() {
     // Large records give the same throughput with a quarter of the events.
     let keeps_up = |load: &str| {
-        capacity(&format!("mirror-wan-cut --set record.size=100kB --throughput {load}"), 0)["keeps_up"].take()
+        capacity(&format!("mirror-wan-cut --set record.size=100kB --throughput {load}"), 1)["keeps_up"].take()
     };
     assert_eq!(keeps_up("3MB/s"), true);
     assert_eq!(keeps_up("20MB/s"), false);

@@ -101,7 +101,7 @@ fn a_gate_that_is_added_later_gets_replay_files_and_causes() {
     let survey = "survey case.yaml --set acks=1 --seeds 0..2";
     for (first, second) in [("out", survey), ("shard", "merge shard")] {
         let case = Case::new(&[LEADER_CUT_OFF], "");
-        case.sim(&format!("{survey} --out {first}"), 0);
+        case.sim(&format!("{survey} --allow lost-records --out {first}"), 0);
         assert_contains(&case.read(&format!("{first}/index.html")), &["DEGRADED seeds", "acks=1: leader"]);
         let group = &case.campaign(&format!("{second} --max-lost 0"), 1)["groups"][0];
         let fields = ["law", "signature", "schedules", "faults", "replay"].map(|field| &group[field]);
@@ -109,7 +109,7 @@ fn a_gate_that_is_added_later_gets_replay_files_and_causes() {
         assert_contains(&case.read("junit.xml"), &["cause acks=1: leader", "replay failures/1.flt"]);
         case.sim("merge out --out all --allow-known-bugs", 1);
         case.sim("replay all/failures/1.flt", 1);
-        case.campaign(survey, 0);
+        case.campaign(&format!("{survey} --allow lost-records"), 0);
     }
 }
 
@@ -185,19 +185,21 @@ fn an_allowed_bug_hides_no_other_failure() {
                 workload: {producers: [{host: app, options: {acks: all}}, {host: app, options: {acks: 1}}]}";
     let case = Case::new(&[FOLLOWERS_CUT_OFF, LEADER_CUT_OFF], more);
     assert_contains(
-        &case.sim("run case.yaml --allow known-bugs", 0),
+        &case.sim("run case.yaml --allow known-bugs,lost-records", 0),
         &["DEGRADED  ", "Allowed    Known bug no-min-isr"],
     );
+    line_with(&case.sim("run case.yaml --allow known-bugs", 1), &["also fails", "acks=1: leader"]);
     line_with(&case.sim("run case.yaml --allow-known-bugs --max-lost 0", 1), &["also fails", "acks=1: leader"]);
 }
 
 #[test]
-fn a_gate_that_a_bug_misses_is_allowed() {
+fn a_loss_is_allowed_only_by_the_name_of_its_bug() {
     let faults = "{at: 2s, for: 12s, fault: kill, process: [broker2, broker3]}, \
                   {at: 13s, for: forever, fault: host-crash, host: kafka1}";
     let case = Case::of(&format!("base: no-min-isr\nschedule: {{faults: [{faults}]}}"));
-    let flags = "--partitions 1 --rate 2 --known-violation R-ACK-RULE --max-lost 0 --allow-known-bugs";
-    let text = case.sim(&format!("run case.yaml -v {flags}"), 0);
+    let flags = "--partitions 1 --rate 2 --known-violation R-ACK-RULE --max-lost 0 --allow not-recovered";
+    case.sim(&format!("run case.yaml {flags},known-bugs"), 1);
+    let text = case.sim(&format!("run case.yaml -v {flags},no-min-isr"), 0);
     line_with(&text, &["allowed known bug no-min-isr", "(limit: --max-lost 0)"]);
 }
 

@@ -79,6 +79,7 @@ fn a_denied_finding_of_a_run_is_stored_with_its_failure() {
     assert_contains(&assert_exit(&sim_line(dir.path(), "replay it.flt"), 1), &["the same run", "failed-sends"]);
     let survey = assert_exit(&sim_line(dir.path(), &format!("survey {case} --seeds 1 --deny failed-sends")), 1);
     line_with(&survey, &["repeat", "--deny failed-sends"]);
-    let fuzz = format!("fuzz {case} --profile wan --keep-configuration --seeds 9..10 --deny write-outage");
+    let fuzz =
+        format!("fuzz {case} --profile wan --fault-budget none --keep-configuration --seeds 9..10 --deny write-outage");
     assert_contains(&assert_exit(&sim_line(dir.path(), &fuzz), 1), &["write-outage"]);
 }

@@ -216,15 +216,15 @@ fn writes_that_are_slow_for_long_do_not_pass_unless_the_producer_lingers() {
 fn loss_and_no_recovery_are_marked_even_if_a_gate_comes_first() {
     let case = Case::new(ALL_BROKERS_LOST, "");
     let marks = "DATA LOSS, NO RECOVERY";
-    assert_eq!(case.summary("", 0)["marks"], json!(["data-loss", "no-recovery"]));
+    assert_eq!(case.summary("", 1)["marks"], json!(["data-loss", "no-recovery"]));
     assert_contains(&case.headline("run case.yaml --max-outage 1s", 1), &[&format!("FAIL  {marks}: ")]);
-    for (gate, exit) in [("", 0), ("--max-outage 1s", 1)] {
+    for (gate, exit) in [("--allow lost-records,not-recovered", 0), ("", 1), ("--max-outage 1s", 1)] {
         let headline = case.headline(&format!("survey case.yaml --seeds 0..1 --junit junit.xml {gate}"), exit);
         assert_contains(&headline, &["DATA LOSS in 1 run; NO RECOVERY in 1 run"]);
         assert_contains(&case.read("junit.xml"), &[marks]);
     }
-    let table = case.sim("compare case.yaml --vary linger.ms=0,9 --seeds 1", 0);
-    assert_contains(&table, &["read outage", &format!("DEGRADED, {marks}")]);
+    let table = case.sim("compare case.yaml --vary linger.ms=0,9 --seeds 1", 1);
+    assert_contains(&table, &["read outage", &format!("FAIL, {marks}")]);
 }
 
 #[test]
@@ -244,7 +244,7 @@ fn the_headline_of_an_audit_agrees_with_its_exit_status_and_its_violation_has_a_
 fn a_broker_that_its_disk_has_stopped_permanently_counts_as_lost_at_the_end() {
     for fault in ["fail-disk", "fill-disk"] {
         let faults = format!("{{at: 5s, for: forever, fault: {fault}, host: n1}}");
-        Case::new(&faults, "expect: {at_end: {brokers: 3}}").sim("run case.yaml", 0);
+        Case::new(&faults, "expect: {at_end: {brokers: 3}}").sim("run case.yaml --allow not-recovered", 0);
     }
 
     // A broker with a second log directory keeps running, and does not make up for one that is missing.

@@ -33,8 +33,8 @@ fn assert_violates(scenario: &str, flags: &str, invariant: &str) {
 }
 
 fn assert_not_recovered(scenario: &str, parts: &[&str]) {
-    let (summary, _) = run(scenario, "", 0);
-    assert!(summary["status"] == "degraded" && summary["recovered"] == false, "{summary:#}");
+    let (summary, _) = run(scenario, "", 1);
+    assert!(summary["status"] == "fail" && summary["recovered"] == false, "{summary:#}");
     let cause = summary["causes"].as_array().unwrap().iter().find(|cause| cause["id"] == "not-recovered");
     assert_contains(cause.unwrap()["text"].as_str().unwrap(), parts);
 }
@@ -118,7 +118,7 @@ fn a_mirror_need_not_catch_up_without_a_broker_that_its_supervisor_left_down() {
              supervisor: {{clusters: {{{cluster}: {timers}}}}}\n\
              schedule: {{faults: [{{at: 5s, for: 20s, fault: fail-disk, host: {host}}}]}}\n"
         );
-        let (summary, violated) = run(&scenario, "", 0);
+        let (summary, violated) = run(&scenario, "", 1);
         assert!(violated.is_empty() && summary["recovered"] == false, "{cluster}: {summary:#}");
     }
 }

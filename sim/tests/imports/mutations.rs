@@ -63,13 +63,14 @@ fn assert_verdict(files: &Files, goal: &str, is_met: bool, context: &dyn std::fm
     for (name, text) in files {
         write(directory.path(), name, text);
     }
-    let line = format!("audit --seeds 1 --goal-only --check {goal} {LIGHT_AUDIT} {SHORT_RECOVERY} --cluster .");
+    let line = format!("audit --seeds 1 --goal-only {goal} {LIGHT_AUDIT} {SHORT_RECOVERY} --cluster .");
     let output = sim_line(directory.path(), &line);
     let text = all_output(&output);
     let is_right = match output.status.code() {
         Some(0) => is_met && text.starts_with("GOAL MET"),
-        Some(1) => !is_met && (text.starts_with("GOAL MISSED") || text.starts_with("CANNOT JUDGE")),
-        _ => !is_met && text.contains("deployments; choose one"),
+        Some(1) => !is_met && text.starts_with("GOAL MISSED"),
+        Some(2) => !is_met && (text.starts_with("CANNOT JUDGE") || text.contains("deployments; choose one")),
+        _ => false,
     };
     assert!(is_right, "{context:?}\n{text}");
     text

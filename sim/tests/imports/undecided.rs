@@ -9,8 +9,8 @@ use models::random::{Purpose, Random};
 use super::import_in;
 use crate::common::savings::{ONE_KILL, SHORT_RECOVERY};
 use crate::common::{
-    LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, command, of_type, parse_lines, sim_line, skipped,
-    test_dir, write,
+    LIGHT_AUDIT, assert_contains, assert_exit, assert_refused, assert_verdict_status, command, of_type, parse_lines,
+    sim_line, skipped, test_dir, write,
 };
 
 const AUDIT: &str = "audit --seeds 1 --goal-only";
@@ -33,7 +33,7 @@ fn an_unread_value_withholds_the_verdict_until_it_is_given() {
     let audit = |more: &str, status| {
         assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} {SHORT_RECOVERY} {more}")), status)
     };
-    let report = audit("--cluster conf --plan-dir plans --page page.html", 0);
+    let report = audit("--cluster conf --plan-dir plans --page page.html", 2);
     let opening = "CANNOT JUDGE  conf/k1.properties:7: `min.insync.replicas` is a placeholder\n  To settle  Give the value with --set min.insync.replicas@conf/k1.properties:7=N.\n";
     assert!(report.starts_with(opening) && !report.contains("Fix") && !dir.path().join("plans").exists(), "{report}");
     assert_contains(
@@ -47,7 +47,7 @@ fn an_unread_value_withholds_the_verdict_until_it_is_given() {
     );
     assert!(std::fs::read_to_string(dir.path().join("page.html")).unwrap().contains("\"badge\":\"CANNOT JUDGE\""));
 
-    let lines = parse_lines(&audit("--cluster conf --check --format json", 1));
+    let lines = parse_lines(&audit("--cluster conf --format json", 2));
     let summary = of_type(&lines, "audit");
     assert!(
         summary["goal_met"] == false && summary["undecided"] == true && summary["unread"][0]["facts"][0] == "min-isr",
@@ -55,11 +55,11 @@ fn an_unread_value_withholds_the_verdict_until_it_is_given() {
     );
 
     assert_exit(&sim_line(dir.path(), "import conf -o mine.yaml"), 0);
-    assert!(audit("mine.yaml --check", 1).starts_with(opening));
-    assert!(audit("mine.yaml --check --set min.insync.replicas@conf/k1.properties:7=2", 0).starts_with("GOAL MET"));
-    assert!(audit("mine.yaml --check --set min.insync.replicas=3", 1).starts_with("GOAL MISSED"));
+    assert!(audit("mine.yaml", 2).starts_with(opening));
+    assert!(audit("mine.yaml --set min.insync.replicas@conf/k1.properties:7=2", 0).starts_with("GOAL MET"));
+    assert!(audit("mine.yaml --set min.insync.replicas=3", 1).starts_with("GOAL MISSED"));
     assert_contains(
-        &audit("mine.yaml --check --set unread=assume", 0),
+        &audit("mine.yaml --set unread=assume", 0),
         &["GOAL MET", "The import's values are right, although"],
     );
 }
@@ -68,7 +68,7 @@ fn an_unread_value_withholds_the_verdict_until_it_is_given() {
 fn a_miss_that_holds_for_every_value_is_reported_without_blaming_the_unread_one() {
     let dir = test_dir();
     write_cluster(dir.path(), "conf", ["ams", "ams", "bru"], "default.replication.factor=${FACTOR}");
-    let report = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster conf")), 0);
+    let report = assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster conf")), 1);
     assert!(
         report.starts_with("GOAL MISSED  the controller quorum is lost with ams") && !report.contains("DATA LOSS"),
         "{report}"
@@ -82,9 +82,9 @@ fn a_green_campaign_and_its_merged_shards_do_not_pass_on_an_unread_value() {
     write_cluster(dir.path(), "conf", ["ams", "bru", "cph"], "min.insync.replicas=${MIN_ISR}");
     let fuzz = "fuzz --cluster conf --seeds 0..2 --duration 20s --fault-budget one-site";
     assert!(
-        assert_exit(&sim_line(dir.path(), &format!("{fuzz} --out first")), 1).starts_with("CANNOT JUDGE  2 schedules")
+        assert_exit(&sim_line(dir.path(), &format!("{fuzz} --out first")), 2).starts_with("CANNOT JUDGE  2 schedules")
     );
-    assert!(assert_exit(&sim_line(dir.path(), "merge first --out all --junit all.xml"), 1).starts_with("CANNOT JUDGE"));
+    assert!(assert_exit(&sim_line(dir.path(), "merge first --out all --junit all.xml"), 2).starts_with("CANNOT JUDGE"));
     assert_contains(
         &std::fs::read_to_string(dir.path().join("all.xml")).unwrap(),
         &["errors=\"1\"", "is a placeholder"],
@@ -106,7 +106,7 @@ fn racks_with_a_common_prefix_are_one_site_unless_the_user_maps_them() {
         ("plain --set brokers.ams=1,2", "GOAL MISSED  the controller quorum is lost with ams"),
     ] {
         let line = format!("{AUDIT} {LIGHT_AUDIT} {SHORT_RECOVERY} --cluster {arguments}");
-        let report = assert_exit(&sim_line(dir.path(), &line), 0);
+        let report = assert_verdict_status(&sim_line(dir.path(), &line));
         assert!(report.starts_with(expected), "{arguments}: {report}");
     }
 }
@@ -138,7 +138,8 @@ fn a_weak_acks_in_source_code_withholds_the_verdict() {
     let dir = test_dir();
     write_cluster(dir.path(), "conf", ["ams", "bru", "cph"], "min.insync.replicas=2");
     write(dir.path(), "app/producer.py", "import kafka\nkafka.KafkaProducer(acks=1)\n");
-    let audit = |more: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} --cluster . {more}")), 0);
+    let audit =
+        |more: &str| assert_verdict_status(&sim_line(dir.path(), &format!("{AUDIT} {ONE_KILL} --cluster . {more}")));
     assert!(audit("").starts_with("CANNOT JUDGE  ./app/producer.py:2: "));
     assert!(audit("--set acks=all").starts_with("GOAL MET"));
 }
@@ -150,7 +151,7 @@ fn the_command_for_a_cluster_next_to_a_compose_project_includes_the_weak_produce
     write(dir.path(), "compose.yaml", compose);
     write(dir.path(), "infra/main.tf", include_str!("../data/verdicts/goal-met-exit-1/main.tf"));
     write(dir.path(), "app/producer.py", "import aiokafka\naiokafka.AIOKafkaProducer()\n");
-    let audit = |paths: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster {paths}")), 0);
+    let audit = |paths: &str| assert_verdict_status(&sim_line(dir.path(), &format!("{AUDIT} --cluster {paths}")));
     let report = audit(".");
     assert!(report.starts_with("CANNOT JUDGE"), "{report}");
     assert_contains(&report, &["--cluster ./infra ./app/producer.py`"]);
@@ -177,7 +178,7 @@ fn a_local_compose_file_does_not_stand_for_another_cluster() {
              KAFKA_ZOOKEEPER_CONNECT: zk:2181\n      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1\n"
         )
     };
-    let audit = |paths: &str| assert_exit(&sim_line(dir.path(), &format!("{AUDIT} --cluster {paths}")), 0);
+    let audit = |paths: &str| assert_verdict_status(&sim_line(dir.path(), &format!("{AUDIT} --cluster {paths}")));
     write(dir.path(), "one/compose.yaml", compose(1));
     write(dir.path(), "two/compose.yaml", compose(1));
     assert!(

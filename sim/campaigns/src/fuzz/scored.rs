@@ -6,6 +6,7 @@ use faultline_analysis::released;
 use faultline_record::record::Record;
 use faultline_report::rerun::allowance::{self, Allowance, KnownBug};
 use faultline_report::result::answer::NamedCause;
+use faultline_report::result::failure::is_limit;
 use faultline_report::result::gates::{Gates, is_gate};
 use faultline_report::result::limits::FAIL_ON_DEGRADED;
 use faultline_report::result::marks::{Mark, attach, evidence, printed, printed_headline};
@@ -57,7 +58,9 @@ impl ScoredCase {
         if let Some(metrics) = self.result.metrics.as_deref_mut().filter(|_| is_gate_or_none) {
             metrics.status = gates.status(metrics, &self.more);
         }
-        let outdated = self.triage.take_if(|triage| triage.gates != gates.flags());
+        let is_harmful = self.damage().is_some_and(|damage| damage.lost_records > 0)
+            || self.failure.as_ref().is_some_and(|failure| is_limit(&failure.law));
+        let outdated = self.triage.take_if(|triage| !triage.holds_for(gates, is_harmful));
         if let (Some(failure), Some(_)) = (&mut self.result.failure, outdated.and_then(|triage| triage.unmasked)) {
             // The file has the other failure.
             failure.replay = None;

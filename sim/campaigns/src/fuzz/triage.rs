@@ -10,7 +10,7 @@ use faultline_report::plan::Plan;
 use faultline_report::rerun::allowance::{self, Allowance};
 use faultline_report::result::answer::NamedCause;
 use faultline_report::result::failure;
-use faultline_report::result::gates::Gates;
+use faultline_report::result::gates::{FAIL_ON_NO_RECOVERY, Gates, KNOWN_BUGS};
 use faultline_run::guard::PANIC;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
@@ -79,6 +79,29 @@ impl Triage {
         })
     }
 
+    /// Returns whether the findings hold for `gates`. `is_harmful` says that the case lost records or missed a limit.
+    pub(super) fn holds_for(&self, gates: &Gates, is_harmful: bool) -> bool {
+        // Builds before 0.2 stored this spelling, and let it excuse any failure.
+        const STORED_BUGS: &str = "--allow-known-bugs";
+        let is_granted = matches!(self.known_bugs, Some(Allowance::Granted(_)));
+        if is_granted && is_harmful && self.gates.iter().any(|flag| flag == STORED_BUGS) {
+            return false;
+        }
+
+        let normal = |flags: &[String]| {
+            let mut normal = Vec::new();
+            // A cluster must recover with or without that flag.
+            for flag in flags.iter().filter(|flag| *flag != FAIL_ON_NO_RECOVERY) {
+                normal.push(match flag.strip_prefix(STORED_BUGS) {
+                    Some(names) => format!("--allow {}", names.strip_prefix('=').unwrap_or(KNOWN_BUGS)),
+                    None => flag.clone(),
+                });
+            }
+            normal
+        };
+        normal(&self.gates) == normal(&gates.flags())
+    }
+
     /// Records the run without the allowed bugs, if it has another failure. Shrinking the original run would keep the
     /// bug and drop the reason why the build fails.
     fn unmask(&mut self, masked: &Record, gates: &Gates) -> Option<Box<Record>> {
@@ -139,5 +162,30 @@ impl<R: Runner> Runner for Gated<R> {
 
     fn gates(&self) -> Option<&Gates> {
         Some(&self.gates)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_types::defect::Defects;
+
+    use super::*;
+
+    #[test]
+    fn a_stored_decision_on_known_bugs_holds_unless_it_has_excused_harm() {
+        let all = Defects::from_iter(faultline_types::defect::Defect::ALL.iter().copied());
+        let gates = Gates { allowed_bugs: all, unnamed_bugs: all, ..Gates::default() };
+        let stored = |decision| Triage {
+            gates: vec![FAIL_ON_NO_RECOVERY.to_owned(), "--allow-known-bugs".to_owned()],
+            faults: 1,
+            replay: None,
+            cause: None,
+            known_bugs: Some(decision),
+            unmasked: None,
+        };
+        let refused = stored(Allowance::Refused { reason: String::new(), hidden: None });
+        assert!(refused.holds_for(&gates, true) && !refused.holds_for(&Gates::default(), true));
+        let granted = stored(Allowance::Granted(Vec::new()));
+        assert!(granted.holds_for(&gates, false) && !granted.holds_for(&gates, true));
     }
 }

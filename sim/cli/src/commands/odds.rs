@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use clap::Args;
 use faultline_record::record::Record;
 use faultline_report::recording::divergence::Comparison;
+use faultline_report::result::gates::is_gate;
 use faultline_report::text;
 use faultline_report::text::command::name;
 use faultline_report::travel::board::moment;
@@ -53,13 +54,14 @@ const MAX_LINES: usize = 30;
 /// The file cannot be read, its run has no violation, or the output cannot be written.
 pub(crate) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
     let file = replay_file::refuse_session(replay_file::open(&args.file)?)?;
-    if let [gate] = &file.gates.flags()[..] {
-        let why = "needs a violated invariant or expectation; write the limit under `expect` in the scenario";
-        return Err(Failure::Input(format!("{}: the run missed `{gate}`, and `{} odds` {why}", file.path, name())));
-    }
     let runs = args.futures * (args.moments + u64::from(args.refine));
     let work = Work::new(runs, args.jobs)?;
     let comparison = Comparison::run(&file);
+    let failure = file.record.outcome.violation.as_ref().or(comparison.outcome().violation.as_ref());
+    if let Some(gate) = failure.map(|failure| &failure.law).filter(|id| is_gate(id)) {
+        let why = "needs a violated invariant or expectation; write the limit under `expect` in the scenario";
+        return Err(Failure::Input(format!("{}: the run missed `{gate}`, and `{} odds` {why}", file.path, name())));
+    }
     // The forks are of this build's run, so they must look for its violation and stop before that.
     let record = Record { outcome: comparison.outcome().clone(), ..file.record.clone() };
     if let Some(difference) = guests::difference(&record.scenario, &|| file.plan().begin(), &record.outcome) {

@@ -4,6 +4,7 @@ use faultline_analysis::timeline::topics::TopicNames;
 use faultline_record::player::{self, Verdict};
 use faultline_record::record::{Checkpoint, Outcome};
 use faultline_run::run::Finished;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_types::time::Instant;
 use serde_json::{Map, Value, json};
 
@@ -101,9 +102,11 @@ impl<'a> Comparison<'a> {
                 ("agreed_events", json!(divergence.agreed_events)),
             ],
         };
+        // A finding that the recording's build did not count is no change of the run. The status has it.
+        let is_newly_counted = |id: &&str| record.outcome.violation.is_none() && DecisiveFindings::ALL.has(id);
         let results = [
             ("fingerprint", json!(format!("{:016x}", self.outcome().fingerprint))),
-            ("violation", json!(invariant(self.outcome()))),
+            ("violation", json!(invariant(self.outcome()).filter(|id| !is_newly_counted(id)))),
             ("recorded_by", json!(record.build)),
             ("recorded_commit", json!(builds::exact_commit(&record.build))),
             ("recorded_violation", json!(invariant(&record.outcome))),

@@ -10,6 +10,7 @@ use faultline_analysis::timeline::{about, many};
 use faultline_record::record::RecordedViolation;
 use faultline_record::shrink::{Case, Robustness, Shrunk, Size};
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::DecisiveFindings;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::units::show_span;
 use faultline_types::time::Instant;
@@ -17,8 +18,6 @@ use serde_json::json;
 
 use super::divergence::Comparison;
 use crate::hosted::is_hosted;
-use faultline_scenario::expect::DecisiveFindings;
-
 use crate::result::effects::violations::violated;
 use crate::result::gates::{as_typed, is_gate};
 use crate::text::command::command;

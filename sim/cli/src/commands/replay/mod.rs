@@ -121,6 +121,9 @@ pub(crate) fn replay(args: &ReplayArgs, invocation: &Invocation) -> Result<Exit,
             if let Some((answer, _)) = &answer {
                 line.insert("answer".to_owned(), answer.words().into());
             }
+            if let Some((_, report)) = &report {
+                line.insert("status".to_owned(), json!(report.result.status()));
+            }
             line.extend(comparison.json());
             if let Some(code) = Code::of(&file.record.scenario) {
                 line.extend([("kafka_code".to_owned(), json!(code)), ("kafka_log".to_owned(), json!(log_file))]);
