@@ -1,12 +1,13 @@
 //! Reports of runs with transactions.
 
+use models::kafka::protocol::ErrorCode;
 use models::time::Span;
 use replay::impact::{CauseId, Ending, Symptom};
 use scenarios::Scenario;
 use sim::report::answer::Status;
 
 use super::reported::Ran;
-use crate::parse;
+use crate::{parse, replaced};
 
 /// Two transactional producers that share their partitions, and a `read_committed` consumer. `FIRST` stands for the
 /// transactions of the producer on the host `first`.
@@ -128,4 +129,56 @@ fn a_mistake_of_the_application_is_not_blamed_on_kafka() {
     let causes = &ran.report.answer.causes;
     assert_eq!(causes[0].id, CauseId::ApplicationMistake, "{}", ran.text());
     assert!(causes.iter().all(|cause| cause.id != CauseId::KnownDefect), "{}", ran.text());
+}
+
+/// Runs a lone producer through an outage of `__transaction_state` that outlasts its transaction's timeout.
+fn run_through_outage(version: &str, options: &str, transactions: &str) -> Ran {
+    let changes: [(&str, &str); 5] = [
+        ("FIRST", transactions),
+        ("version: fixed", &format!("version: {version}")),
+        ("options: {min", &format!("options: {{{options}min")),
+        ("    - {host: second, transactions: {abort: 20%}}\n", ""),
+        ("records_per_second: 20", "records_per_second: 5"),
+    ];
+    let outage = "schedule: {faults: [{at: 5500ms, for: 90s, fault: kill, process: [broker1, broker2]}]}";
+    run(parse(&(replaced(CLUSTER, &changes) + outage)))
+}
+
+#[test]
+fn an_abort_that_cannot_be_stored_fences_the_producer_where_kafka_raises_the_epoch_first() {
+    for (version, options, protocol, is_fenced) in [
+        ("3.9.1", "", 1, true),
+        ("4.0.0", "", 2, true),
+        ("4.1.1", "transaction.version: 1, ", 1, true),
+        ("4.1.1", "", 1, false),
+        ("4.1.1", "", 2, false),
+    ] {
+        let ran = run_through_outage(version, options, &format!("{{commit_interval: 1s, protocol: {protocol}}}"));
+        let outage_ends = ran.finished.start + Span::from_secs(95);
+        let errors = &ran.report.answer.impact.transactions.fatal_errors;
+        let fenced = errors.iter().find(|fatal| fatal.error == ErrorCode::ProducerFenced && fatal.at < outage_ends);
+        assert_eq!(fenced.is_some(), is_fenced, "{version} {options}protocol {protocol}\n{}", ran.text());
+        assert!(!ran.text().contains("own transactional.id"), "{}", ran.text());
+        if let Some(fatal) = fenced {
+            assert_eq!(fatal.cause, CauseId::TransactionTimeout);
+            ran.assert_prints(&["failed to store the abort in __transaction_state"]);
+        }
+    }
+}
+
+#[test]
+fn a_producer_that_has_stopped_is_not_said_to_wait() {
+    let ran = run_through_outage("3.9.1", "", "{commit_interval: 1s, on_fatal: stop}");
+    ran.assert_prints(&["stopped after a fatal error, so nothing writes to orders-"]);
+    assert!(!ran.text().contains("waiting for an acknowledgement"), "{}", ran.text());
+}
+
+#[test]
+fn only_producers_that_share_an_id_are_advised_to_use_their_own() {
+    let shared = replaced(CLUSTER, &[("FIRST", "{id: one}"), ("{abort: 20%}", "{id: one}"), ("100s", "5s")]);
+    run(parse(&shared)).assert_prints(&["own transactional.id"]);
+
+    let kill = "schedule: {faults: [{at: 5s, for: 2s, fault: kill, process: producer-london-1}]}";
+    let restarted = run_with("{commit_interval: 20s}", kill);
+    assert!(!restarted.cause(CauseId::ProducerFenced).fix.as_ref().unwrap().contains("own transactional.id"));
 }

@@ -25,8 +25,7 @@ impl InvariantChecker {
                     self.transactions.on_logged(partition, batch, self.seen.views(at, process));
                 }
             }
-            // An application that has stopped no longer waits for its failed sends to succeed.
-            TxnEvent::Stopped(_) => self.produce.on_down(process),
+            TxnEvent::Stopped(_) => self.produce.on_fatal_error(process),
             event => self.transactions.observe(event, self.seen.views(at, process), &mut self.check_log),
         }
     }

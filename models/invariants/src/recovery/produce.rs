@@ -39,6 +39,8 @@ pub(crate) struct Produce {
     blocked: ChunkedMap<ProcessId, Instant>,
     /// The time at which the producers stopped. No acknowledgements are expected after it.
     stopped: Option<Instant>,
+    /// The applications that have stopped after a fatal error.
+    failed: Vec<ProcessId>,
     /// Whether clients have been sent to another cluster. A producer that is down may then be running there.
     is_redirected: bool,
 }
@@ -55,6 +57,7 @@ impl Produce {
             writers: vec![Vec::new(); partitions],
             blocked: ChunkedMap::new(),
             stopped: None,
+            failed: Vec::new(),
             is_redirected: false,
         }
     }
@@ -131,6 +134,13 @@ impl Produce {
             pending.take_if(|(_, producer)| *producer == process);
         }
         self.failing.retain(|(producer, _), _| *producer != process);
+        self.failed.retain(|producer| *producer != process);
+    }
+
+    /// Handles an application that has stopped after a fatal error. It no longer waits for its failed sends to succeed.
+    pub(crate) fn on_fatal_error(&mut self, process: ProcessId) {
+        self.on_down(process);
+        self.failed.push(process);
     }
 
     pub(crate) fn on_redirect(&mut self) {
@@ -145,9 +155,14 @@ impl Produce {
     pub(crate) fn unmet(&self, views: Views<'_>, unmet: &mut Conditions<'_>) {
         for (since, partition, producer) in self.late(views) {
             unmet.add(since, Subject::Writes(partition, producer), || {
+                let name = views.roster.name(partition);
+                let writers = &self.writers[partition];
+                if !writers.is_empty() && writers.iter().all(|writer| self.failed.contains(writer)) {
+                    let names = Vec::from_iter(writers.iter().map(|id| views.roster.process_name(*id)));
+                    return format!("{} stopped after a fatal error, so nothing writes to {name}", names.join(" and "));
+                }
                 let who =
                     producer.map_or("producers are".to_owned(), |it| format!("{} is", views.roster.process_name(it)));
-                let name = views.roster.name(partition);
                 format!("{who} waiting for an acknowledgement from {name}: {}", views.partition_state(partition))
             });
         }

@@ -21,6 +21,10 @@ pub(crate) struct Txn {
     pub(crate) last_send: Instant,
     /// The partitions that the application sent records to.
     pub(crate) partitions: Vec<TopicPartition>,
+    /// Its `transaction.timeout.ms`, once a coordinator has stored it as Ongoing.
+    pub(crate) timeout: Option<Span>,
+    /// The time at which a coordinator first stored a new producer for its id after it began.
+    pub(crate) replaced_at: Option<Instant>,
     pub(crate) end: Option<End>,
     /// The first decision that a coordinator applied to it.
     pub(crate) decision: Option<Decision>,
@@ -96,9 +100,18 @@ impl Ledger {
             self.undecided.insert(id.clone(), index);
         }
         self.latest.insert(producer, index);
-        let id = id.clone();
-        let partitions = Vec::new();
-        self.all.push(Txn { producer, id, version, began, last_send: began, partitions, end: None, decision: None });
+        self.all.push(Txn {
+            producer,
+            id: id.clone(),
+            version,
+            began,
+            last_send: began,
+            partitions: Vec::new(),
+            timeout: None,
+            replaced_at: None,
+            end: None,
+            decision: None,
+        });
     }
 
     fn on_send(&mut self, seen: &Observed, partition: TopicPartition, value: ValueId) {
@@ -126,6 +139,14 @@ impl Ledger {
     fn on_state(&mut self, seen: &Observed, record: &Arc<TxnRecord>, cause: StateCause) {
         self.ids.insert(record.producer.id, record.id.clone());
         let before = self.states.insert(record.id.clone(), Arc::clone(record));
+        if let Some(index) = self.undecided.get(&record.id) {
+            let txn = &mut self.all[*index];
+            if record.state == TxnState::Ongoing {
+                txn.timeout = Some(record.timeout);
+            } else if record.state == TxnState::Empty && cause == StateCause::Request {
+                txn.replaced_at.get_or_insert(seen.at);
+            }
+        }
         // A new coordinator whose log lacks the decision undoes it.
         let is_revoked = |it: &Arc<TxnRecord>| matches!(it.state, TxnState::Prepare(_)) && it.started == record.started;
         if record.state == TxnState::Ongoing
@@ -152,6 +173,12 @@ impl Ledger {
     /// Returns an application's latest transaction.
     pub(crate) fn latest(&self, producer: ProcessId) -> Option<&Txn> {
         Some(&self.all[*self.latest.get(&producer)?])
+    }
+
+    /// Returns whether another application has used the `transactional.id` of this one's latest transaction.
+    pub(crate) fn shares_id(&self, producer: ProcessId) -> bool {
+        let Some(own) = self.latest(producer) else { return false };
+        self.latest.values().map(|index| &self.all[*index]).any(|txn| txn.id == own.id && txn.producer != producer)
     }
 
     /// Returns the state that a coordinator last had for an id.

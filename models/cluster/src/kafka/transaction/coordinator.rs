@@ -156,7 +156,13 @@ impl Transactions {
 
     /// Returns the number by which fencing raises an epoch.
     fn fence(&self) -> u16 {
-        if self.defects.has(Defect::DoubleBump) { 2 } else { 1 }
+        if self.aborts_with == TxnVersion::V2 && self.defects.has(Defect::DoubleBump) { 2 } else { 1 }
+    }
+
+    /// Returns whether fencing raises the epoch in memory before the abort is stored (`endTransactionWithTV1`). Version 2
+    /// did so too until KAFKA-19367, which is why it raised the epoch twice.
+    fn fences_before_storing(&self) -> bool {
+        self.aborts_with == TxnVersion::V1 || self.defects.has(Defect::DoubleBump)
     }
 
     pub(super) fn scan_interval(&self) -> Span {
@@ -193,13 +199,12 @@ impl Transactions {
     fn write(&mut self, host: &mut Host<'_, '_>, record: TxnRecord, cause: StateCause, requester: Requester) {
         let partition = self.partition_of(&record.id);
         let record = Arc::new(record);
+        let fences_now = matches!(cause, StateCause::Timeout | StateCause::Fencing) && self.fences_before_storing();
         let shard = self.shards.get_mut(&partition.partition).expect("decisions are made only for loaded ids");
         let is_first = !shard.ids.contains_key(&record.id);
-        shard
-            .ids
-            .entry(record.id.clone())
-            .or_insert_with(|| Entry::new(Arc::clone(&record)))
-            .prepare_transition(&record);
+        let entry = shard.ids.entry(record.id.clone()).or_insert_with(|| Entry::new(Arc::clone(&record)));
+        entry.prepare_transition(&record);
+        entry.is_fenced |= fences_now && record.producer != entry.record.producer;
         let content = TxnAppend::State(CoordinatorRecord::Transaction(Arc::clone(&record)));
         let timeout = record.timeout;
         let write = Write { record, coordinator_epoch: shard.epoch, cause, requester, is_first };
@@ -207,7 +212,7 @@ impl Transactions {
     }
 
     /// Applies a state whose append has ended. A failed append leaves its record in the log, so it may still take
-    /// effect at the next load.
+    /// effect at the next load. It also leaves a producer fenced, if its epoch was raised beforehand.
     pub(super) fn written(&mut self, host: &mut Host<'_, '_>, write: Write, error: ErrorCode) {
         let Write { record, coordinator_epoch, cause, requester, is_first } = write;
         let partition = self.partition_of(&record.id).partition;
@@ -234,6 +239,7 @@ impl Transactions {
                 matches!(requester, Requester::Init(_, None)) && !self.defects.has(Defect::AbortEscapesFencing);
         }
         entry.record = Arc::clone(&record);
+        entry.is_fenced = false;
         host.ctx.observe(TxnEvent::State { record: Arc::clone(&record), cause });
         let answer = match cause {
             StateCause::Fencing => Err(ErrorCode::ConcurrentTransactions),

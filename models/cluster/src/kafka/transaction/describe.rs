@@ -25,6 +25,7 @@ impl Transactions {
 /// Once a transaction is decided, its coordinator lists only the partitions that still lack their marker.
 fn described(entry: &Entry) -> TxnRecord {
     let mut record = TxnRecord::clone(&entry.record);
+    record.producer.epoch += u16::from(entry.is_fenced);
     if record.state != TxnState::Ongoing {
         record.partitions = entry.unmarked.as_slice().into();
     }

@@ -135,6 +135,8 @@ pub(super) struct Transactions {
     knows_verification: bool,
     /// Whether it has version 2 of the transaction protocol (4.0).
     knows_v2: bool,
+    /// The cluster's `transaction.version`, which the coordinator's own aborts follow, whatever the producer's version.
+    aborts_with: TxnVersion,
     /// Whether it has version 2 of WriteTxnMarkers (4.2, KIP-1228).
     pub(super) knows_markers_v2: bool,
     /// The partitions of `__transaction_state` that the broker leads.
@@ -165,12 +167,16 @@ pub(super) struct Transactions {
 impl Transactions {
     pub(super) fn new(spec: &BrokerSpec) -> Self {
         let rules = spec.quorum.as_ref().map(|quorum| quorum.rules);
+        // An upgrade does not raise the feature's level.
+        let is_formatted_with_v2 = rules.is_some_and(|rules| rules.formatted_version.major >= 4);
+        let has_v2 = spec.config.transaction_version.map_or(is_formatted_with_v2, |level| level >= 2);
         Self {
             config: Arc::clone(&spec.config),
             defects: spec.defects,
             thread_delay: spec.thread_delay,
             knows_verification: spec.release.is_none_or(|release| release.has("3.6.0")),
             knows_v2: rules.is_some_and(|it| it.transaction_v2),
+            aborts_with: if has_v2 { TxnVersion::V2 } else { TxnVersion::V1 },
             knows_markers_v2: rules.is_some_and(|it| it.supported_version >= MetadataVersion { major: 4, minor: 2 }),
             shards: ChunkedMap::new(),
             unloads: ChunkedMap::new(),

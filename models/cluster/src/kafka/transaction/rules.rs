@@ -24,6 +24,9 @@ pub(super) struct Entry {
     pub(super) last_epoch: Option<u16>,
     /// Whether a new producer's InitProducerId caused the last bump. Kafka does not record this.
     pub(super) is_taken_over: bool,
+    /// Whether the coordinator has raised the epoch in memory for an abort that is not stored yet. That outlasts a failed
+    /// write, and the next attempt stores the same epoch (`hasFailedEpochFence`, KAFKA-9666). No producer has that epoch.
+    pub(super) is_fenced: bool,
     /// Whether a write is in progress.
     pub(super) is_pending: bool,
     /// The partitions that still lack their marker, in a Prepare state.
@@ -41,7 +44,14 @@ pub(super) enum Decision {
 
 impl Entry {
     pub(super) fn new(record: Arc<TxnRecord>) -> Self {
-        Self { record, last_epoch: None, is_taken_over: false, is_pending: false, unmarked: Vec::new() }
+        Self {
+            record,
+            last_epoch: None,
+            is_taken_over: false,
+            is_fenced: false,
+            is_pending: false,
+            unmarked: Vec::new(),
+        }
     }
 
     /// Marks the write of the next state as in progress (`TransactionMetadata.prepareTransitionTo`).
@@ -70,7 +80,7 @@ impl Entry {
     fn check_producer(&self, producer: ProducerEpoch) -> Result<(), ErrorCode> {
         match self.record.producer {
             known if known.id != producer.id => Err(ErrorCode::InvalidProducerIdMapping),
-            known if known.epoch != producer.epoch => Err(ErrorCode::ProducerFenced),
+            known if known.epoch != producer.epoch || self.is_fenced => Err(ErrorCode::ProducerFenced),
             _ => Ok(()),
         }
     }
@@ -298,6 +308,17 @@ mod tests {
         assert_eq!(add(5, true), Err(ProducerFenced));
         assert_eq!(add(5, false), Err(ConcurrentTransactions));
         assert_eq!(add(6, true), Err(ConcurrentTransactions));
+    }
+
+    #[test]
+    fn an_abort_that_was_not_stored_fences_the_producer_and_is_repeated_with_the_same_epoch() {
+        for is_pending in [false, true] {
+            let fenced = Entry { is_fenced: true, is_pending, ..entry(Ongoing, 5) };
+            assert_eq!(end(&fenced, TxnVersion::V1, 5, Commit), Err(ProducerFenced));
+            assert_eq!(fenced.add(at(5), &[P0], Instant::ZERO, true), Err(ProducerFenced));
+            assert_eq!(fenced.verify(at(5), &[P0]), Err(ProducerFenced));
+            assert_eq!(fenced.abort(1).producer, at(6));
+        }
     }
 
     #[test]

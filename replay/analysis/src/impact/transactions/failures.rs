@@ -5,7 +5,7 @@ use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::kafka::transaction::Outcome;
 use faultline_types::kafka::transaction::events::Call;
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::results::{Ending, FailedTransaction, FatalError, TransactionCounts, call_name};
 use super::{moment, version_number};
@@ -14,6 +14,8 @@ use crate::impact::applications::Session;
 use crate::impact::cause::{CauseId, Symptom};
 use crate::impact::parts::TypedCause;
 use crate::impact::state::State;
+
+const REPEAT: &str = "Repeat the work of an aborted transaction.";
 
 /// A fatal error as it was observed.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +54,7 @@ pub(super) fn results(
             let unknown = outcome.is_none() && error.is_some();
             let forced_at = txn.decision.filter(|_| is_forced).map(|decision| decision.at);
             let at = forced_at.into_iter().chain(txn.end.map(|end| end.at)).min().unwrap_or(txn.began);
-            let mut cause = why(Some(txn), error, txn.producer, at, state);
+            let mut cause = why(Some(txn), error, txn.producer, at, state, ledger);
             if unknown {
                 cause.parts.condition.push_str(&unknown_outcome(txn));
             }
@@ -87,7 +89,7 @@ impl Fatal {
         let Self { producer, at, call, error, stopped } = self;
         let latest = ledger.all().iter().rfind(|txn| txn.producer == producer && txn.began <= at);
         let txn = latest.filter(|_| call != Call::Init);
-        let mut cause = why(txn, Some(error), producer, at, state);
+        let mut cause = why(txn, Some(error), producer, at, state, ledger);
         let is_java = state.producer_config(producer).is_some_and(|config| config.client == ClientProfile::Java);
         let fatal = FatalError {
             cluster,
@@ -122,7 +124,14 @@ impl Fatal {
 }
 
 /// Returns the cause of a failed transaction, or of a failed `initTransactions` if there is no transaction.
-fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Instant, state: &State) -> TypedCause {
+fn why(
+    txn: Option<&Txn>,
+    error: Option<ErrorCode>,
+    producer: ProcessId,
+    at: Instant,
+    state: &State,
+    ledger: &Ledger,
+) -> TypedCause {
     let name = state.name(producer);
     let subject = txn.map_or_else(
         || format!("The producer of {name}"),
@@ -140,16 +149,31 @@ fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Ins
                 state.name(decision.coordinator),
                 moment(decision.at, state)
             );
-            cause(CauseId::TransactionTimeout, text).with_fix("Repeat the work of an aborted transaction.")
+            cause(CauseId::TransactionTimeout, text).with_fix(REPEAT)
         }
         (Some((Ending::Fencing, decision)), _) => {
             let at = moment(decision.at, state);
             let text = format!("{subject} was aborted at {at}, when a new producer took over its transactional.id.");
-            cause(CauseId::ProducerFenced, text).with_fix(shared_id)
+            // An application that saw no error was down, and the new producer may be its own.
+            let is_shared = error.is_some() || ledger.shares_id(producer);
+            cause(CauseId::ProducerFenced, text).with_fix(if is_shared { shared_id } else { REPEAT })
         }
         (_, Some(ErrorCode::ProducerFenced | ErrorCode::InvalidProducerEpoch)) => {
+            let is_shared = ledger.shares_id(producer);
+            if let Some(txn) = txn
+                && let Some(timeout) = outlasted_timeout(txn, at, is_shared)
+            {
+                let (abort, fix) = describe_abort(txn, at, state);
+                let text = format!("{subject} outlasted transaction.timeout.ms={}, {abort}.", timeout.as_ms());
+                return cause(CauseId::TransactionTimeout, text).with_fix(fix);
+            }
+
             let text = format!("{subject} was fenced: its transactional.id had moved on to a newer producer epoch.");
-            cause(CauseId::ProducerFenced, text).with_fix(shared_id)
+            if is_shared || txn.and_then(|txn| txn.replaced_at).is_some_and(|replaced| replaced <= at) {
+                cause(CauseId::ProducerFenced, text).with_fix(shared_id)
+            } else {
+                cause(CauseId::TransactionError, format!("{text} No other producer was seen with that id."))
+            }
         }
         (
             _,
@@ -173,10 +197,40 @@ fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Ins
         }
         (_, error) => {
             let error = error.map_or_else(String::new, |error| format!(" with {}", error.name()));
-            let fix = txn.map(|_| "Repeat the work of an aborted transaction.".to_owned());
+            let fix = txn.map(|_| REPEAT.to_owned());
             TypedCause { fix, ..cause(CauseId::TransactionError, format!("{subject} failed{error}.")) }
         }
     }
+}
+
+/// Returns the timeout of a transaction whose producer was fenced at `at`, if that timeout explains it.
+///
+/// The stored decision may not say so. In version 1 of the protocol a coordinator fences the producer before it stores
+/// the abort, which may then be left to its successor or to a new producer's InitProducerId.
+fn outlasted_timeout(txn: &Txn, at: Instant, is_shared: bool) -> Option<Span> {
+    let timeout = txn.timeout?;
+    let Some(decision) = txn.decision else { return (at - txn.began > timeout).then_some(timeout) };
+    let has_outlasted = at.min(decision.at) - txn.began > timeout;
+    // A coordinator whose clock jumps ahead aborts early.
+    let is_early = Ending::of(decision) == Ending::Timeout && !is_shared;
+    (decision.outcome == Outcome::Abort && (has_outlasted || is_early)).then_some(timeout)
+}
+
+/// Describes the abort of a transaction that had timed out when its producer was fenced at `at`, and returns the fix.
+fn describe_abort(txn: &Txn, at: Instant, state: &State) -> (String, &'static str) {
+    // A write that succeeds is committed well within this time.
+    const PROMPT: Span = Span::from_secs(1);
+    let until = match txn.decision {
+        Some(decision) if decision.at <= at + PROMPT => {
+            return ("so its coordinator fenced the producer and aborted it".to_owned(), REPEAT);
+        }
+        Some(decision) => format!(" until {}", moment(decision.at, state)),
+        None => String::new(),
+    };
+    (
+        format!("so its coordinator fenced the producer, but failed to store the abort in __transaction_state{until}"),
+        "Raise transaction.timeout.ms above the longest outage of __transaction_state.",
+    )
 }
 
 /// Returns the exception in which `TransactionManager` reports a fatal error.
