@@ -352,3 +352,67 @@ schedule:
     assert_eq!(violation("duplicate-after-epoch-bump").as_deref(), Some("J-DUPLICATE"));
     assert_eq!(violation(""), None);
 }
+
+/// A group with one member, whose partitions get a record every 12 s.
+const QUIET: &str = "
+name: quiet
+topology: {sites: [lab], hosts: {kafka: {site: lab}, app: {site: lab}}}
+cluster:
+  kafka:
+    mode: kraft
+    options:
+      offsets.topic.replication.factor: 1
+      offsets.topic.num.partitions: 1
+      transaction.state.log.replication.factor: 1
+      transaction.state.log.min.isr: 1
+    controllers: {101: kafka}
+    brokers: {1: kafka}
+workload:
+  topics: [{name: orders, partitions: 12, replication_factor: 1}]
+  records_per_second: 1
+  producers: [{host: app}]
+  consumers: [{host: app, client: java, group: billing, options: {auto.offset.reset: latest}}]
+";
+
+/// Measured on librdkafka 2.17: it commits only the partition that has had a record, and skips the others' records.
+#[test]
+fn only_java_commits_a_partition_that_it_has_not_read() {
+    let away = ["{at: 1s, for: 40s, fault: stop, process: consumer-lab-1}"];
+    for client in ["java", "librdkafka", "sarama", "franz-go"] {
+        let changes = [("client: java", &*format!("client: {client}")), ("partitions: 12", "partitions: 60")];
+        let answer = answer(&variant(QUIET, &changes, 50, &away));
+        assert_eq!(answer.impact.skipped_records() > 0, client != "java", "{client}: {:?}", answer.effects);
+    }
+}
+
+#[test]
+fn only_java_repeats_a_commit_and_only_the_go_libraries_stop_before_a_marker() {
+    for (client, repeats, passes_markers) in
+        [("java", true, true), ("librdkafka", false, true), ("sarama", false, false), ("franz-go", false, false)]
+    {
+        for auto_commit in [true, false] {
+            let member = format!("client: {client}, group: billing, options: {{enable.auto.commit: {auto_commit}, ");
+            let changes = [
+                ("client: java, group: billing, options: {", member.as_str()),
+                ("producers: [{host: app}]", "producers: [{host: app, transactions: {commit_interval: 500ms}}]"),
+            ];
+            let (mut ends, mut commits) = (BTreeSet::new(), Vec::new());
+            let finished = watch(&variant(QUIET, &changes, 30, &[]), 1, |seen| match &seen.what {
+                Observation::Poll { partition, base_offset, values, .. } => {
+                    ends.insert((*partition, base_offset + values.len() as u64));
+                }
+                Observation::Commit { offsets, .. } => commits.extend(offsets.iter().copied()),
+                _ => {}
+            });
+            assert_eq!(failures(&finished), [""; 0], "{member}");
+
+            let distinct = BTreeSet::from_iter(commits.iter().copied());
+            assert!(distinct.len() > 20, "{member}{distinct:?}");
+            assert_eq!(
+                (distinct.len() < commits.len(), !distinct.is_subset(&ends)),
+                (repeats, passes_markers),
+                "{member}"
+            );
+        }
+    }
+}

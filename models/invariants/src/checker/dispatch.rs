@@ -208,6 +208,9 @@ impl InvariantChecker {
         consistent_read::on_poll(partition, base_offset, values, views, &mut self.check_log);
         committed_read_only::on_poll(partition, end, views, &mut self.check_log);
         self.groups.on_poll(partition, read, views, &mut self.check_log);
+        if first.is_some() {
+            self.groups.on_delivered(process, partition, base_offset..end);
+        }
     }
 
     /// Records and checks that a client saw `value` at `offset`.

@@ -169,8 +169,12 @@ impl GroupInvariants {
         let name = views.roster.name(partition);
         self.group_no_loss.on_poll(group, partition, previous_offset.unwrap_or(base_offset).min(base_offset), end);
         self.overlap_bound.on_poll(group, name, views, check_log);
-        self.revoke_committed.on_poll(views.process, partition, base_offset..end);
         self.consume.on_poll(group, partition, end, views);
+    }
+
+    /// Handles the records of a poll that reached the application, unlike markers and aborted records.
+    pub(super) fn on_delivered(&mut self, process: ProcessId, partition: usize, offsets: std::ops::Range<u64>) {
+        self.revoke_committed.on_poll(process, partition, offsets);
     }
 
     /// Returns the number of records that groups have yet to read where they have not caught up.
@@ -186,6 +190,9 @@ impl GroupInvariants {
     /// Records a position reset that was reported to the consumer.
     pub(super) fn on_reset(&mut self, partition: usize, from: u64, to: u64, process: ProcessId) {
         self.no_silent_skip.on_reset(partition, to, process);
+        if to < from {
+            self.revoke_committed.on_rewind(process);
+        }
         if let Some(group) = self.groups.get(usize::from(process.0)).and_then(Option::as_ref) {
             self.group_no_loss.on_reset(group, partition, from, to);
         }

@@ -4,6 +4,7 @@
 use std::ops::Range;
 
 use faultline_types::chunked_map::ChunkedMap;
+use faultline_types::chunked_set::ChunkedSet;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::observation::Observation;
@@ -18,6 +19,8 @@ pub(crate) const SOURCE: &str = "KAFKA-14196; ConsumerCoordinator.onJoinPrepare"
 #[derive(Clone, Debug, Default)]
 pub(super) struct RevokeCommitted {
     commits: ChunkedMap<ProcessId, LastCommit>,
+    /// The members whose position has moved back since their last revocation. sarama commits no offset below its last one.
+    rewound: ChunkedSet<ProcessId>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -37,11 +40,13 @@ impl RevokeCommitted {
                 _ = self.commits.entry(views.process).and_modify(|it| it.succeeded = Some(views.at));
             }
             Observation::Revoked { group, generation, lost: false, .. } => {
-                let applies = views
-                    .roster
-                    .config
-                    .group(group)
-                    .is_some_and(|it| it.auto_commit && it.rebalancing == Rebalancing::Eager);
+                let was_rewound = self.rewound.remove(&views.process);
+                let applies = !was_rewound
+                    && views
+                        .roster
+                        .config
+                        .group(group)
+                        .is_some_and(|it| it.auto_commit && it.rebalancing == Rebalancing::Eager);
                 let commit = self.commits.remove(&views.process).filter(|it| applies && it.succeeded == Some(views.at));
                 let Some(LastCommit { read, position, .. }) = commit else { return };
                 // A member whose position retention has overtaken has nothing to commit before it revokes.
@@ -61,6 +66,10 @@ impl RevokeCommitted {
             }
             _ => {}
         }
+    }
+
+    pub(super) fn on_rewind(&mut self, process: ProcessId) {
+        self.rewound.insert(process);
     }
 
     pub(super) fn on_poll(&mut self, process: ProcessId, partition: usize, offsets: Range<u64>) {

@@ -53,7 +53,7 @@ impl KafkaConsumer {
     /// Returns whether `close()` still waits for a commit.
     pub(super) fn commits_before_leaving(&self, now: Instant, member: &Member, closing: Closing) -> bool {
         let commits = self.spec.config.enable_auto_commit || member.processed.is_some();
-        let has_offsets = commits && member.generation.is_some() && !self.consumed(member).is_empty();
+        let has_offsets = commits && member.generation.is_some() && !self.last_offsets(member).is_empty();
         closing.step == CloseStep::Committing && now < closing.until && (has_offsets || member.commit.is_some())
     }
 

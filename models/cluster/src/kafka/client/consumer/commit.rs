@@ -72,7 +72,8 @@ impl KafkaConsumer {
             if state.phase != Phase::Committed {
                 continue;
             }
-            match positions.get(id).copied().flatten() {
+            state.progress.committed = positions.get(id).copied().flatten();
+            match state.progress.committed {
                 Some(Position { offset, leader_epoch, .. }) => {
                     state.seek(offset, leader_epoch);
                     // A leader from before that epoch may lack the offset (`ConsumerUtils.refreshCommittedOffsets`).
@@ -97,17 +98,26 @@ impl KafkaConsumer {
         }
         if self.spec.config.enable_auto_commit {
             if ctx.now >= member.commit_due {
-                self.commit(ctx, member, channel);
+                self.send_commit(ctx, member, channel, self.uncommitted(member));
                 member.commit_due = ctx.now + Span::from_ms(self.spec.config.auto_commit_interval_ms.into());
             }
         } else if member.processed.is_some() {
-            self.commit(ctx, member, channel);
+            self.send_commit(ctx, member, channel, self.uncommitted(member));
         }
     }
 
-    /// Commits all positions. Returns whether there were any.
+    /// Sends the commit that precedes a revocation. Returns whether there was anything to commit.
     pub(super) fn commit(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) -> bool {
-        let offsets = self.consumed(member);
+        self.send_commit(ctx, member, channel, self.last_offsets(member))
+    }
+
+    fn send_commit(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        member: &mut Member,
+        channel: Node,
+        offsets: Arc<[(TopicPartition, Position)]>,
+    ) -> bool {
         let Some(membership) = member.membership().filter(|_| !offsets.is_empty()) else { return false };
         ctx.observe(Observation::Commit {
             group: member.group.clone(),
@@ -128,6 +138,11 @@ impl KafkaConsumer {
             let generation = commit.generation;
             ctx.observe(Observation::CommitOk { group, generation, offsets: offsets_of(&commit.offsets) });
             member.processed = None;
+            for (id, position) in commit.offsets.iter() {
+                if let Some(index) = self.network.metadata.index(*id) {
+                    self.partitions[index as usize].progress.committed = Some(*position);
+                }
+            }
             // With this bug, the next poll ignores the result and commits again (KAFKA-14024).
             let is_late = ctx.now - commit.sent > POLL_TIMEOUT && member.closing.is_none();
             if !(is_late && self.spec.defects.has(Defect::CommitBlocksJoin)) {

@@ -14,7 +14,7 @@ use faultline_types::time::Span;
 
 use super::close::CloseStep;
 use super::member::{Member, Stage};
-use super::{KafkaConsumer, Phase, Position};
+use super::{KafkaConsumer, Phase};
 use crate::kafka::client::network::Node;
 use crate::kafka::group::messages::{Assignment, GroupRequest, GroupResponse, JoinRefused, Joined, SyncGroup};
 use crate::kafka::protocol::{ErrorCode, Request};
@@ -451,15 +451,5 @@ impl KafkaConsumer {
             ErrorCode::RebalanceInProgress => {}
             _ => self.pause(ctx, member),
         }
-    }
-
-    /// The positions of all partitions that have one (`allConsumed`).
-    pub(super) fn consumed(&self, member: &Member) -> Arc<[(TopicPartition, Position)]> {
-        let position = |id: &TopicPartition| {
-            let state = &self.partitions[self.network.metadata.index(*id)? as usize];
-            let offset = state.offset.filter(|_| matches!(state.phase, Phase::Fetch | Phase::Validate))?;
-            Some((*id, Position { offset, leader_epoch: state.offset_epoch, metadata: Default::default() }))
-        };
-        member.assigned.iter().filter_map(position).collect()
     }
 }

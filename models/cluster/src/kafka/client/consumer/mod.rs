@@ -19,6 +19,7 @@ mod leader;
 mod member;
 mod position;
 mod preferred;
+mod progress;
 mod session;
 mod transform;
 mod unreachable;
@@ -521,8 +522,11 @@ impl KafkaConsumer {
                 partition.take(ctx, from, &fetched, details.get(&fetched.partition), self.buffer.as_mut());
                 if partition.offset != before {
                     broker.moved(index);
-                    if let Some(member) =
-                        self.member.as_mut().filter(|_| self.commits && !self.spec.config.enable_auto_commit)
+                    let config = &self.spec.config;
+                    if let Some(member) = &mut self.member
+                        && self.commits
+                        && !config.enable_auto_commit
+                        && (config.client == ClientProfile::Java || partition.uncommitted(config.client).is_some())
                     {
                         member.processed.get_or_insert(ctx.now);
                     }

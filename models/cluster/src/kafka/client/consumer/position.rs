@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::cleanup::messages::FetchDetail;
 
+use super::progress::Progress;
 use super::{
     ErrorCode, Fetched, FetchedPartition, Instant, IsolationLevel, Observation, OffsetSpec, TxnEvent, ValueId,
 };
@@ -58,6 +59,7 @@ pub(super) struct PartitionState {
     reported_end: Option<u64>,
     /// Time and value of the last end offset returned by the leader.
     pub(super) last_end_offset: Option<(Instant, u64)>,
+    pub(super) progress: Progress,
 }
 
 /// Result of validating a position against the leader's epoch end offset.
@@ -98,6 +100,7 @@ impl PartitionState {
             history: Vec::new(),
             reported_end: None,
             last_end_offset: None,
+            progress: Progress { delivered: None, committed: None },
         }
     }
 
@@ -123,6 +126,7 @@ impl PartitionState {
         self.phase = Phase::Fetch;
         self.preferred = None;
         self.history.clear();
+        self.progress.delivered = None;
     }
 
     /// Validates the position `from` against the leader's response. `epoch` is the leader's largest epoch that does not
@@ -213,6 +217,7 @@ impl PartitionState {
                 position = part.base_offset + part.values.len() as u64;
                 if part.is_visible {
                     run.append(part.values);
+                    self.progress.delivered = Some((position, batch.leader_epoch));
                 } else {
                     ctx.observe(TxnEvent::Skipped { partition, base_offset, values: part.values, replica });
                     base_offset = position;
