@@ -10,7 +10,7 @@ use faultline_types::guest::{Detail, Phase, REPRODUCIBLE, Report};
 use faultline_types::id::{Port, ProcessId};
 use faultline_types::observation::Observation;
 use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT};
-use faultline_types::process::{Loss, Process};
+use faultline_types::process::{Loss, Process, WriteBack};
 use faultline_types::random::Random;
 use faultline_types::socket::SocketBuffers;
 
@@ -24,6 +24,9 @@ pub trait Backend: Debug + Send + Sync + RefUnwindSafe {
 
     /// Crashes a guest; see [`Process::crash`].
     fn crash(&self, guest: ProcessId, loss: Loss, random: &mut Random) -> bool;
+
+    /// Writes a guest's old data back; see [`Process::write_back`].
+    fn write_back(&self, _guest: ProcessId, _done: WriteBack) {}
 
     /// Returns an independent copy that continues from the current state.
     fn fork(&self) -> Arc<dyn Backend>;
@@ -101,6 +104,12 @@ impl Guest {
 
     pub(crate) fn socket_buffers(&self, to: Option<Port>) -> SocketBuffers {
         BUFFERED.iter().position(|port| *port == to).map(|index| self.buffers[index]).unwrap_or_default()
+    }
+
+    pub(crate) fn write_back(&self, done: WriteBack) {
+        if let Some(backend) = &self.backend {
+            backend.write_back(self.id, done);
+        }
     }
 
     pub(crate) fn crash(&self, loss: Loss, random: &mut Random) -> bool {

@@ -12,6 +12,7 @@ pub mod node;
 #[cfg(test)]
 mod testing;
 pub mod waits;
+mod write_times;
 pub mod zk;
 
 #[doc(hidden)]

@@ -5,7 +5,7 @@ use std::hash::Hash;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::Port;
 use faultline_types::kafka::config::BrokerConfig;
-use faultline_types::process::{Context, Input, Loss, Process, TERMINATED};
+use faultline_types::process::{Context, Input, Loss, Process, TERMINATED, WriteBack};
 use faultline_types::random::Random;
 use faultline_types::socket::SocketBuffers;
 
@@ -116,6 +116,22 @@ impl Process for Node {
                 relay.crash();
                 false
             }
+        }
+    }
+
+    fn write_back(&mut self, done: WriteBack) {
+        match self {
+            Self::ZooKeeper(server) => server.write_back(done),
+            Self::Broker(broker) => broker.write_back(done),
+            Self::Controller(controller) => controller.write_back(done),
+            Self::Guest(guest) => guest.write_back(done),
+            // These have no files.
+            Self::Producer(_)
+            | Self::Consumer(_)
+            | Self::Admin(_)
+            | Self::Session(_)
+            | Self::MirrorMaker(_)
+            | Self::Relay(_) => {}
         }
     }
 

@@ -28,9 +28,13 @@ pub trait Process: Clone {
     fn on_input(&mut self, input: Input<Self::Message, Self::Timer>, ctx: &mut Context<'_, Self::Message, Self::Timer>);
 
     /// Crashes the process, leaving only its on-disk state. If only the process died, everything written survives. If
-    /// the host lost power, data covered by a completed fsync survives, and `random` decides whether a prefix of the
-    /// remaining data does too. Returns whether any written data was lost.
+    /// the host lost power, data covered by a completed fsync or a [`WriteBack`] survives, and `random` decides whether
+    /// a prefix of the remaining data does too. Returns whether any written data was lost.
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool;
+
+    /// Records that the kernel has written old data back, so that it survives a power loss without an fsync. The process
+    /// may be down, and cannot notice it.
+    fn write_back(&mut self, _done: WriteBack) {}
 
     /// Returns whether the thread woken by this timer polls for input first, like a `select` with a timeout. If such a
     /// timer expires while the process is paused, it fires after all input that arrived meanwhile; other timers keep
@@ -164,10 +168,30 @@ pub enum Loss {
     Memory,
     /// Power loss or kernel panic: the page cache goes too, except for what the kernel happened to have written back.
     PageCache,
-    /// Power loss with no writeback: only data covered by a completed fsync survives.
+    /// Power loss at the worst moment: only data covered by a completed fsync or by a [`WriteBack`] survives.
     Unsynced,
     /// The process finds an empty disk when it starts again: a pod without its volume.
     Disk,
+}
+
+/// The part of a process's page cache that the kernel has written to the disk by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WriteBack {
+    /// The time, on the host's monotonic clock, before which the data was written.
+    pub before: Instant,
+    /// A bit for each of the process's first 64 directories that fails, and so is left out.
+    pub failing_dirs: u64,
+}
+
+impl WriteBack {
+    /// The age at which Linux has written a dirty page back: it expires after 30 s (`vm.dirty_expire_centisecs`), and
+    /// the flusher wakes every 5 s (`vm.dirty_writeback_centisecs`).
+    pub const LINUX_AGE: Span = Span::from_secs(35);
+
+    /// Returns whether it includes one of the process's directories.
+    pub const fn includes(self, dir: u8) -> bool {
+        dir >= 64 || (self.failing_dirs >> dir) & 1 == 0
+    }
 }
 
 /// A host's disk as its processes see it. Owned by the driver and shared by the host's processes.

@@ -1,7 +1,7 @@
 //! Sites, hosts and the paths between them.
 
 use faultline_types::id::HostId;
-use faultline_types::process::DiskState;
+use faultline_types::process::{DiskState, WriteBack};
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
@@ -72,6 +72,10 @@ pub struct Disk {
     /// Block size in bytes, a power of two from 512 to 65,536. Even the smallest file takes one block.
     #[serde(default = "default_block_size")]
     pub block: u64,
+    /// Age at which the kernel has written data back without an fsync; `None` if it never does. Serialized scenarios
+    /// that lack the field ran without write-back.
+    #[serde(default)]
+    pub write_back: Option<Span>,
 }
 
 /// Returns the block size for serialized scenarios that lack the field.
@@ -88,6 +92,7 @@ impl Default for Disk {
             bandwidth: 1_000_000_000,
             capacity: 10_000_000_000_000,
             block: DiskState::BLOCK,
+            write_back: Some(WriteBack::LINUX_AGE),
         }
     }
 }

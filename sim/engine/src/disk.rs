@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use faultline_types::id::{DiskToken, ProcessId};
-use faultline_types::process::{DiskError, DiskState};
+use faultline_types::process::{DiskError, DiskState, WriteBack};
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::{Instant, Span};
 use faultline_types::waits::Delay;
@@ -25,10 +25,12 @@ pub struct DiskProfile {
     pub read: Span,
     /// Bytes per second, for dirty pages and for reads.
     pub bandwidth: u64,
+    /// Age at which the kernel has written dirty pages back; `None` if only an fsync does.
+    pub write_back: Option<Span>,
 }
 
 impl Default for DiskProfile {
-    /// A data-centre SSD: 1 TB in blocks of 4 kB, fsync in 1.0 to 1.5 ms, reads from 100 us, 500 MB/s.
+    /// A data-centre SSD: 1 TB in blocks of 4 kB, fsync in 1.0 to 1.5 ms, reads from 100 us, 500 MB/s, on Linux.
     fn default() -> Self {
         Self {
             capacity: 1_000_000_000_000,
@@ -37,6 +39,7 @@ impl Default for DiskProfile {
             fsync_jitter: Span::from_us(500),
             read: Span::from_us(100),
             bandwidth: 500_000_000,
+            write_back: Some(WriteBack::LINUX_AGE),
         }
     }
 }
@@ -187,6 +190,37 @@ impl Disk {
             transfer.max(turn)
         };
         self.faults.iter().map(min_latency).max().unwrap_or(Span::ZERO)
+    }
+
+    /// Returns the age from which dirty pages are on the disk now, if the kernel writes any back. It is [`Span::MAX`]
+    /// while the disk is stalled or fails.
+    pub(crate) fn write_back_age(&self, now: Instant) -> Option<Span> {
+        let mut age = self.profile.write_back?;
+        for fault in &self.faults {
+            age += match *fault {
+                DiskFault::Stall => Span::MAX,
+                // A full disk still has the blocks of what was written.
+                DiskFault::Fails(failing) if failing.sync || (failing.write && failing.error == DiskError::Io) => {
+                    Span::MAX
+                }
+                DiskFault::Fails(_) => Span::ZERO,
+                DiskFault::Slow { sync, .. } => sync,
+                // The flusher's writes queue behind the others.
+                DiskFault::Limited { .. } => {
+                    self.busy_until.max(now) - now + self.min_latency(Op::Sync, self.state.dirty)
+                }
+            };
+        }
+        Some(age)
+    }
+
+    /// Returns a bit for each of a process's first 64 directories that fails.
+    pub(crate) fn failing_dirs(&self, process: ProcessId) -> u64 {
+        let mut bits = 0;
+        for (_, dir) in self.state.failing_dirs.range((process, 0)..(process, 64)) {
+            bits |= 1 << dir;
+        }
+        bits
     }
 
     /// Returns the bytes per second of sequential reads or writes, with the fault that limits them.
@@ -432,4 +466,20 @@ fn a_share_of_one_kind_of_request_fails() {
     assert_eq!(failed(Op::Sync), 0);
     let reads = failed(Op::Read);
     assert!((2_350..2_650).contains(&reads), "{reads}");
+}
+
+#[test]
+fn faults_that_hold_writes_up_delay_the_write_back() {
+    let age = |fault| {
+        let mut disk = Disk::new(DiskProfile::default(), 1, 0);
+        disk.state.dirty = 20_000;
+        disk.set_fault(fault);
+        disk.write_back_age(Instant::ZERO)
+    };
+    let secs = |secs| Some(Span::from_secs(secs));
+    assert_eq!(age(DiskFault::Stall), Some(Span::MAX));
+    assert_eq!(age(DiskFault::Fails(Failing::ALL)), Some(Span::MAX));
+    assert_eq!(age(DiskFault::Fails(Failing { write: false, sync: false, ..Failing::ALL })), secs(35));
+    assert_eq!(age(DiskFault::Slow { read: Span::from_secs(1), sync: Span::from_secs(9) }), secs(44));
+    assert_eq!(age(DiskFault::Limited { read: 0, write: 1_000, iops: 0 }), secs(55));
 }

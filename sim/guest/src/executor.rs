@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use faultline_cluster::guest::GuestTimer;
 use faultline_cluster::messages::{Ctx, In, Timer};
 use faultline_types::id::{ProcessId, TimerId};
-use faultline_types::process::Loss;
+use faultline_types::process::{Loss, WriteBack};
 use faultline_types::time::Instant;
 
 use crate::os::{self, Guest, Os, Owner, Turn};
@@ -135,6 +135,14 @@ impl<'a> Executor<'a> {
         os.effects.clear();
         os.controls.iter_mut().for_each(Vec::clear);
         os.me().files.crash(loss, seed)
+    }
+
+    /// Makes a guest's old changes of files durable.
+    pub(crate) fn write_back(&self, id: ProcessId, done: WriteBack) {
+        // All files of a guest are in one directory.
+        if let Some(guest) = self.os.borrow_mut().guests.get_mut(&id).filter(|_| done.includes(0)) {
+            guest.files.write_back(done.before);
+        }
     }
 
     /// Passes the effects of the turn to the kernel.

@@ -61,7 +61,8 @@ fn change(name: &str, change: Change) -> io::Result<()> {
         };
         written.map_err(error)?;
         os.ctx().free(freed);
-        os.me().files.change(name, change);
+        let now = os.turn.now;
+        os.me().files.change(now, name, change);
         Ok(())
     })
 }

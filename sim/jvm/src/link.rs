@@ -178,6 +178,8 @@ impl Commands {
         self.long(it.free_bytes);
         self.0.push(error_code(it.write_error));
         self.long(it.failing_dirs);
+        // The runtime's numbers are signed, and it takes -1 for none.
+        self.long(it.write_back_age.map_or(u64::MAX, |age| age.as_ns().min(i64::MAX.cast_unsigned())));
     }
 
     fn head(&mut self, code: u8, unit: UnitId) {

@@ -578,6 +578,7 @@ fn host(host: &faultline_scenario::topology::Host) -> HostSpec {
             fsync_jitter: host.disk.fsync_jitter * 2,
             read: host.disk.read,
             bandwidth: host.disk.bandwidth,
+            write_back: host.disk.write_back,
         },
         thread_delay: host.thread_delay,
         clock: ClockProfile {

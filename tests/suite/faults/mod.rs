@@ -259,3 +259,4 @@ fn every_fault_has_its_row_in_the_manual() {
     let invented: Vec<&&str> = described.iter().filter(|kind| kinds(kind).is_some()).collect();
     assert_eq!(invented, Vec::<&&str>::new(), "rows of docs/reference/faults.md that no scenario file may use");
 }
+mod write_back;

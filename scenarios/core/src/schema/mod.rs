@@ -119,6 +119,7 @@ fn topology() -> Json {
         ("fsync_jitter", span()),
         ("read", span()),
         ("block", Value::Size.schema()),
+        ("write_back", text("The age at which the kernel has written unflushed data to the disk, or `never`")),
     ]);
     let host = object([
         ("site", text("One of `sites`")),

@@ -161,11 +161,14 @@ fn impairments(netem: &Netem) -> String {
 /// Describes how a host differs from the default one.
 fn hardware(host: &Host) -> String {
     let mut parts = Vec::new();
-    let Disk { fsync, fsync_jitter, read, bandwidth, capacity, block } = host.disk;
-    if host.disk != Disk::default() {
+    let Disk { fsync, fsync_jitter, read, bandwidth, capacity, block, write_back } = host.disk;
+    if host.disk != (Disk { write_back, ..Disk::default() }) {
         let [fsync, jitter, read] = [fsync, fsync_jitter, read].map(show_span);
         let [bandwidth, capacity, block] = [bandwidth, capacity, block].map(show_size);
         parts.push(format!("disk {capacity} {bandwidth}/s block {block} fsync {fsync}+-{jitter} read {read}"));
+    }
+    if write_back != Disk::default().write_back {
+        parts.push(format!("write-back {}", write_back.map_or_else(|| "never".to_owned(), show_span)));
     }
     if host.clock != Clock::default() {
         let offset = show_signed_span(host.clock.offset_ns);

@@ -114,9 +114,15 @@ fn read_disk(item: &Item<'_>) -> Disk {
             .optional("block")
             .and_then(|item| item.parsed(units::BLOCK, units::parse_block))
             .unwrap_or(default.block),
+        write_back: fields.optional("write_back").map_or(default.write_back, |item| read_write_back(&item)),
     };
     fields.finish();
     disk
+}
+
+fn read_write_back(item: &Item<'_>) -> Option<Span> {
+    let parse = |text: &str| if text == "never" { Some(None) } else { units::parse_span(text).map(Some) };
+    item.parsed(&format!("`never` or {}", units::SPAN), parse).flatten()
 }
 
 fn size(fields: &mut Fields<'_>, name: &'static str, default: u64) -> u64 {

@@ -2,7 +2,7 @@
 
 use faultline_types::id::{HostId, Port, ProcessId, TimerId};
 use faultline_types::observation::{DownCause, Observation};
-use faultline_types::process::{CloseReason, Input, Loss, Process};
+use faultline_types::process::{CloseReason, Input, Loss, Process, WriteBack};
 use faultline_types::time::Span;
 
 use super::Simulation;
@@ -179,9 +179,23 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Cuts a host's power: its processes die and it stops responding. `loss` decides whether data that was not fsynced
-    /// is lost at random, lost entirely, or kept ([`Loss::Memory`], as if it had been written back just in time).
+    /// Tells a host's processes what its kernel has written back by now. Only a power loss shows the result, so this
+    /// precedes each, and each fault that may hold the write-back up. The flusher then needs no events.
+    fn write_back(&mut self, id: HostId) {
+        let processes = self.on_host(id);
+        let host = &self.hosts[usize::from(id.0)];
+        let Some(age) = host.disk.write_back_age(self.now) else { return };
+        let before = host.clock.monotonic(self.now) - age;
+        for process in processes {
+            let done = WriteBack { before, failing_dirs: host.disk.failing_dirs(process) };
+            self.slots[usize::from(process.0)].process.write_back(done);
+        }
+    }
+
+    /// Cuts a host's power: its processes die and it stops responding. `loss` decides whether data that was neither
+    /// fsynced nor written back is lost at random, lost entirely, or kept ([`Loss::Memory`]).
     pub fn crash_host(&mut self, id: HostId, loss: Loss) {
+        self.write_back(id);
         let host = &mut self.hosts[usize::from(id.0)];
         if !host.up {
             return;
@@ -270,6 +284,7 @@ impl<P: Process> Simulation<P> {
 
     /// Adds a fault to a host's disk.
     pub fn set_disk_fault(&mut self, id: HostId, fault: DiskFault) {
+        self.write_back(id);
         self.hosts[usize::from(id.0)].disk.set_fault(fault);
     }
 
@@ -287,6 +302,7 @@ impl<P: Process> Simulation<P> {
     /// system.
     pub fn set_dir_failing(&mut self, process: ProcessId, dir: u8, failing: bool) {
         let host = self.slot(process).host;
+        self.write_back(host);
         let dirs = &mut self.hosts[usize::from(host.0)].disk.state.failing_dirs;
         if failing {
             dirs.insert((process, dir))

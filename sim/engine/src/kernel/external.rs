@@ -25,6 +25,8 @@ pub struct Surroundings {
     pub write_error: Option<DiskError>,
     /// A bit for each of the process's first 64 directories that fails with EIO.
     pub failing_dirs: u64,
+    /// The age from which dirty pages are on the disk, if the kernel writes any back. Faults of the disk raise it.
+    pub write_back_age: Option<Span>,
 }
 
 /// Returns the current surroundings of a process.
@@ -32,17 +34,14 @@ pub fn surroundings<P: Process>(sim: &Simulation<P>, id: ProcessId) -> Surroundi
     let slot = sim.slot(id);
     let host = &sim.hosts[usize::from(slot.host.0)];
     let disk = &host.disk.state;
-    let mut failing_dirs = 0;
-    for (_, dir) in disk.failing_dirs.range((id, 0)..(id, 64)) {
-        failing_dirs |= 1 << dir;
-    }
     Surroundings {
         clock: host.clock.formula(),
         is_paused: sim.is_paused(id),
         starvation: slot.input_takes,
         free_bytes: disk.capacity.saturating_sub(disk.used).min(AMPLE_SPACE),
         write_error: disk.failing,
-        failing_dirs,
+        failing_dirs: host.disk.failing_dirs(id),
+        write_back_age: host.disk.write_back_age(sim.now),
     }
 }
 

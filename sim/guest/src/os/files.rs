@@ -6,6 +6,7 @@ use std::sync::Arc;
 use faultline_types::id::DiskToken;
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::{Purpose, Random};
+use faultline_types::time::Instant;
 
 use super::Waiters;
 
@@ -33,7 +34,8 @@ pub(crate) struct Files {
     /// The files as the guest reads them.
     pub(crate) current: Contents,
     durable: Contents,
-    unsynced: VecDeque<(Arc<str>, Change)>,
+    /// The other changes, each with its time on the host's monotonic clock.
+    unsynced: VecDeque<(Instant, Arc<str>, Change)>,
     /// Number of changes that have become durable.
     synced: u64,
     last_token: u64,
@@ -43,10 +45,10 @@ pub(crate) struct Files {
 }
 
 impl Files {
-    pub(crate) fn change(&mut self, name: &str, change: Change) {
+    pub(crate) fn change(&mut self, now: Instant, name: &str, change: Change) {
         let name = name.into();
         change.apply(&name, &mut self.current);
-        self.unsynced.push_back((name, change));
+        self.unsynced.push_back((now, name, change));
     }
 
     /// Registers an fsync of all changes so far.
@@ -69,8 +71,13 @@ impl Files {
         self.syncs.get(&token)?.1.inspect(|_| _ = self.syncs.remove(&token))
     }
 
+    /// Makes the changes durable that were made before `before`.
+    pub(crate) fn write_back(&mut self, before: Instant) {
+        self.persist(self.unsynced.partition_point(|(at, ..)| *at < before));
+    }
+
     fn persist(&mut self, count: usize) {
-        self.unsynced.drain(..count).for_each(|(name, change)| change.apply(&name, &mut self.durable));
+        self.unsynced.drain(..count).for_each(|(_, name, change)| change.apply(&name, &mut self.durable));
         self.synced += count as u64;
     }
 
@@ -85,7 +92,7 @@ impl Files {
             Loss::PageCache => {
                 let mut random = Random::new(seed, Purpose::Process, 0);
                 self.persist(random.within(0, self.unsynced.len() as u64) as usize);
-                if let Some((name, Change::Append(bytes))) = self.unsynced.front() {
+                if let Some((_, name, Change::Append(bytes))) = self.unsynced.front() {
                     let kept = random.below(bytes.len().max(1) as u64) as usize;
                     Change::Append(bytes[..kept].to_vec()).apply(name, &mut self.durable);
                 }

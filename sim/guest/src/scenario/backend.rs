@@ -16,7 +16,7 @@ use faultline_scenario::{Scenario, Seeds};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::guest::{Detail, Phase, REPRODUCIBLE, Report};
 use faultline_types::id::ProcessId;
-use faultline_types::process::{Effect, Loss};
+use faultline_types::process::{Effect, Loss, WriteBack};
 use faultline_types::random::Random;
 use faultline_types::shared_log::SharedLog;
 
@@ -36,6 +36,7 @@ enum Entry {
     /// An input, with a digest of the effects that it had.
     Input(Turn, In, u64),
     Crash(ProcessId, Loss, u64),
+    WriteBack(ProcessId, WriteBack),
 }
 
 pub(super) struct Journalled {
@@ -99,6 +100,7 @@ impl Journalled {
 fn replay(live: &mut Live, entry: Entry) {
     match entry {
         Entry::Crash(guest, loss, seed) => _ = live.crash(guest, loss, seed),
+        Entry::WriteBack(guest, done) => live.executor.write_back(guest, done),
         Entry::Input(turn, input, recorded) => {
             let now = turn.now;
             live.run(turn, input);
@@ -145,6 +147,13 @@ impl Backend for Journalled {
     fn crash(&self, guest: ProcessId, loss: Loss, random: &mut Random) -> bool {
         let seed = random.word();
         self.append(|live| (Entry::Crash(guest, loss, seed), live.crash(guest, loss, seed)))
+    }
+
+    fn write_back(&self, guest: ProcessId, done: WriteBack) {
+        self.append(|live| {
+            live.executor.write_back(guest, done);
+            (Entry::WriteBack(guest, done), ())
+        });
     }
 
     fn fork(&self) -> Arc<dyn Backend> {

@@ -65,9 +65,21 @@ fn a_power_loss_may_keep_a_prefix_of_the_writes() {
 }
 
 #[test]
-fn only_a_closed_file_is_written_back_after_30_seconds() {
-    let Some(found) = after(0, 31_000, |sim| sim.crash_host(HOST, Loss::Unsynced)) else { return };
-    assert_eq!(found, ("synced renamed".to_owned(), true));
+fn open_and_closed_files_are_written_back_after_35_seconds() {
+    for (ms, expected, has_lost) in [(34_000, "synced ", true), (36_000, "Synced-later renamed", false)] {
+        let Some(found) = after(0, ms, |sim| sim.crash_host(HOST, Loss::Unsynced)) else { return };
+        assert_eq!(found, (expected.to_owned(), has_lost), "after {ms} ms");
+    }
+}
+
+#[test]
+fn a_stalled_disk_keeps_only_what_was_written_back_before() {
+    for (stalls_ms, has_lost) in [(20_000, true), (40_000, false)] {
+        let Some(mut world) = World::new(0, &["FileCases durability"]) else { return };
+        world.run_until(stalls_ms).act(|sim| sim.set_disk_fault(HOST, DiskFault::Stall)).run_until(100_000);
+        world.act(|sim| sim.crash_host(HOST, Loss::Unsynced)).run_until(101_000);
+        assert_eq!(world.has_lost_data(), has_lost, "stalled after {stalls_ms} ms");
+    }
 }
 
 #[test]

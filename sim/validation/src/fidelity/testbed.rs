@@ -27,6 +27,7 @@ pub(super) const RAM_DISK: Disk = Disk {
     bandwidth: 1_000_000_000,
     capacity: 100_000_000_000,
     block: 4_096,
+    write_back: None,
 };
 /// The sites of a rig that has two.
 pub(super) const SITES: [Place; 2] = [Place::Site(SiteId(0)), Place::Site(SiteId(1))];

@@ -33,7 +33,7 @@ use faultline_types::kafka::migration::{MigrationEvent, NodeMode};
 use faultline_types::observation::Observation;
 use faultline_types::ports::CONTROLLER_PORT;
 use faultline_types::ports::KAFKA_PORT;
-use faultline_types::process::{Effect, Input, Loss, Process};
+use faultline_types::process::{Effect, Input, Loss, Process, WriteBack};
 use faultline_types::random::Random;
 use faultline_types::socket::SocketBuffers;
 use faultline_types::time::Span;
@@ -602,6 +602,13 @@ impl Process for Broker {
             host_replicas(self, hosted.code);
         }
         lost
+    }
+
+    fn write_back(&mut self, done: WriteBack) {
+        self.parts.replicas.write_back(done);
+        if let Some(log) = self.mode.metadata_log() {
+            log.write_back(done.before);
+        }
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {

@@ -9,7 +9,7 @@ use faultline_types::id::ConnId;
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::migration::{MigrationEvent, NodeMode};
 use faultline_types::observation::Observation;
-use faultline_types::process::{Input, Loss, Process, TERMINATED};
+use faultline_types::process::{Input, Loss, Process, TERMINATED, WriteBack};
 use faultline_types::random::Random;
 
 use super::controller::QuorumController;
@@ -285,6 +285,10 @@ impl Process for Controller {
         self.controller.quorum_supports = old.quorum_supports;
         self.driver = None;
         self.raft.crash(loss, random)
+    }
+
+    fn write_back(&mut self, done: WriteBack) {
+        self.raft.write_back(done.before);
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {

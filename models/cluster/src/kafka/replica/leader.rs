@@ -238,6 +238,7 @@ impl Partition {
             let values = Arc::clone(&batch.values);
             ctx.observe(CleanupEvent::Keys { partition: self.id, values, keys: detail.keys.to_vec() });
         }
+        self.log.note_write(ctx.now);
         self.log.prepare_append(&batch, detail);
         if let Some(rolled_at) = self.log.append(batch, limits) {
             // A consumer that waits for more bytes may now be in an older segment.

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use faultline_types::id::{BrokerId, DiskToken, TopicPartition};
-use faultline_types::process::{DiskError, Loss};
+use faultline_types::process::{DiskError, Loss, WriteBack};
 use faultline_types::random::Random;
 use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::Span;
@@ -216,6 +216,15 @@ impl ReplicaManager {
                     FlushWaiter::Produce(produce) => self.shared.produces.done(ctx, &mut self.shared.answers, produce),
                     FlushWaiter::Fetcher(source, number) => self.on_fetcher_flushed(ctx, (source, number)),
                 }
+            }
+        }
+    }
+
+    /// Records that the kernel has written the old records of the logs back.
+    pub(in crate::kafka) fn write_back(&mut self, done: WriteBack) {
+        for partition in self.partitions.values_mut().chain(self.offline.values_mut()) {
+            if done.includes(partition.dir) {
+                partition.log.write_back(done.before);
             }
         }
     }

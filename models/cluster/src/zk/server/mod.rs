@@ -52,7 +52,7 @@ use faultline_types::defect::Defects;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{ConnId, DiskToken, Port, ProcessId, Sid, TimerId};
 use faultline_types::observation::Observation;
-use faultline_types::process::{CloseReason, DiskError, Input, Loss, Process};
+use faultline_types::process::{CloseReason, DiskError, Input, Loss, Process, WriteBack};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
@@ -569,6 +569,10 @@ impl Process for Server {
         *self = Self::with_storage(self.spec.clone(), storage, self.reported, self.rebuilt);
         self.rewind_reported(self.storage.log().end());
         lost
+    }
+
+    fn write_back(&mut self, done: WriteBack) {
+        self.storage.write_back(done.before);
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {

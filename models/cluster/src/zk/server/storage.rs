@@ -6,10 +6,12 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{DiskToken, Zxid};
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
+use faultline_types::time::Instant;
 
 use super::log::{Log, Position, Proposal};
 use super::tree::DataTree;
 use crate::messages::Ctx;
+use crate::write_times::WriteTimes;
 
 /// A transaction queued for the sync thread, and the role that waits for it.
 #[derive(Clone, Debug, Hash)]
@@ -73,6 +75,7 @@ pub(super) struct Storage {
     /// ones.
     truncations: u32,
     since_snapshot: u32,
+    write_times: WriteTimes,
 }
 
 impl Storage {
@@ -113,6 +116,7 @@ impl Storage {
             return Ok(());
         }
         ctx.write(u64::from(proposal.txn().size()))?;
+        self.write_times.note(ctx.now, self.log.len() as u64);
         self.log.push(proposal);
         self.since_snapshot += 1;
         Ok(())
@@ -213,6 +217,7 @@ impl Storage {
         let gone: u64 = (len..self.log.len()).map(|at| u64::from(self.log.get(at).txn().size())).sum();
         ctx.free(gone);
         self.log.truncate(len);
+        self.write_times.truncate(len as u64);
         self.synced = self.synced.min(len);
         self.truncations += 1;
         self.snapshot = self.snapshot.take().filter(|(at, _)| *at <= len);
@@ -242,6 +247,7 @@ impl Storage {
     /// The snapshot is already on disk (`syncSnapshot`). Returns the new end of the log.
     pub(super) fn replace(&mut self, log: Log, tree: &DataTree) -> Position {
         self.synced = log.len();
+        self.write_times = WriteTimes::default();
         self.truncations += 1;
         self.snapshot = Some((log.len(), tree.clone()));
         self.log = log;
@@ -261,6 +267,11 @@ impl Storage {
         tree
     }
 
+    /// Records that the kernel has written back what was appended before `before`. That matters with `forceSync=no`.
+    pub(super) fn write_back(&mut self, before: Instant) {
+        self.write_times.write_back(before, self.log.len() as u64);
+    }
+
     /// Applies a crash. Returns whether written records were lost.
     pub(super) fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         self.queue.clear();
@@ -275,12 +286,14 @@ impl Storage {
             *self = Self { next_token: self.next_token, truncations: self.truncations + 1, ..Self::default() };
             return lost;
         }
+        let on_disk = self.synced.max(self.write_times.written_back() as usize);
         let keep = match loss {
-            Loss::Unsynced => self.synced,
-            _ => random.within(self.synced as u64, self.log.len() as u64) as usize,
+            Loss::Unsynced => on_disk,
+            _ => random.within(on_disk as u64, self.log.len() as u64) as usize,
         };
         let lost = keep < self.log.len();
         self.log.truncate(keep);
+        self.write_times.truncate(keep as u64);
         self.truncations += 1;
         // The records that the kernel happened to write out are durable; a snapshot beyond them is not.
         self.synced = keep;

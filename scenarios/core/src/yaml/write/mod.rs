@@ -209,6 +209,9 @@ fn disk(disk: &Disk) -> String {
         ("capacity", show_size(disk.capacity)),
     ];
     fields.extend((disk.block != Disk::default().block).then(|| ("block", show_size(disk.block))));
+    if disk.write_back != Disk::default().write_back {
+        fields.push(("write_back", disk.write_back.map_or_else(|| "never".to_owned(), show_span)));
+    }
     inline(&fields)
 }
 

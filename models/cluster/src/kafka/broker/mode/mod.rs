@@ -55,7 +55,7 @@ pub(crate) use self::zookeeper::config_notification;
 use super::BrokerSpec;
 pub(crate) use super::parts::Parts;
 use crate::kafka::channel::ConnInput;
-use crate::kafka::kraft::raft::RaftSpec;
+use crate::kafka::kraft::raft::{Raft, RaftSpec};
 use crate::kafka::protocol::{Origin, Request};
 use crate::kafka::transaction::Session;
 use crate::messages::{Ctx, Message, Timer};
@@ -199,6 +199,14 @@ impl Mode {
         match self {
             Self::ZooKeeper(mode) => mode.session(),
             Self::Kraft(_) => Session::Connected,
+        }
+    }
+
+    /// Returns the broker's copy of the metadata log, if it has one.
+    pub(super) fn metadata_log(&mut self) -> Option<&mut Raft> {
+        match self {
+            Self::ZooKeeper(mode) => mode.metadata_log(),
+            Self::Kraft(mode) => Some(mode.metadata_log()),
         }
     }
 

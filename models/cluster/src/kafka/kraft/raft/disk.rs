@@ -7,6 +7,7 @@ use faultline_types::chunked_map::ChunkedMap;
 use faultline_types::id::{BrokerId, DiskToken};
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
+use faultline_types::time::Instant;
 
 use super::log::Log;
 use crate::kafka::kraft::config::QuorumConfig;
@@ -104,6 +105,7 @@ impl Disk {
     /// Appends a batch, without waiting for the disk.
     pub(super) fn append(&mut self, ctx: &mut Ctx<'_>, batch: Arc<Batch>) -> Result<(), DiskError> {
         ctx.write(batch.size().into())?;
+        self.log.note_write(ctx.now);
         self.log.append(batch);
         Ok(())
     }
@@ -164,6 +166,11 @@ impl Disk {
             }
         }
         Some(result)
+    }
+
+    /// Records that the kernel has written back what was appended before `before`.
+    pub(super) fn write_back(&mut self, before: Instant) {
+        self.log.write_back(before);
     }
 
     /// Applies a crash. Returns whether any data written to the log was lost.

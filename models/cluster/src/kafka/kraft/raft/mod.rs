@@ -321,6 +321,11 @@ impl Raft {
         self.stopping.is_some_and(|until| now >= until || !self.is_voter() || self.voters().len() == 1 || others_lead)
     }
 
+    /// Records that the kernel has written back what was appended before `before`.
+    pub(in crate::kafka) fn write_back(&mut self, before: Instant) {
+        self.disk.write_back(before);
+    }
+
     /// Applies a crash. Returns whether any written data was lost.
     pub fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         self.disk.has_producer_snapshot |= self.stopping.is_some();

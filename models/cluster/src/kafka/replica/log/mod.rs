@@ -19,6 +19,7 @@ use super::producer_state::ProducerStates;
 use super::segments::{Retention, SegmentLimits, Segments};
 use super::small_files::SmallFiles;
 use crate::kafka::protocol::RecordBatch;
+use crate::write_times::WriteTimes;
 
 /// The unflushed records that a power loss removed from a log.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -44,6 +45,7 @@ struct Content {
     snapshots_deleted_to: u64,
     /// Set once the log has a key or has been cleaned.
     compaction: Option<Box<Compaction>>,
+    write_times: WriteTimes,
 }
 
 /// One log. Batches are contiguous: each begins where the one before it ends. Those that compaction has removed keep
@@ -168,6 +170,17 @@ impl Log {
         rolled
     }
 
+    /// Records the time of the next append.
+    pub(super) fn note_write(&mut self, now: Instant) {
+        Shared::make_mut(&mut self.content).write_times.note(now, self.log_end);
+    }
+
+    /// Records that the kernel has written back what was appended before `before`. Kafka does not learn of it, so the
+    /// flushed offset stays.
+    pub(super) fn write_back(&mut self, before: Instant) {
+        Shared::make_mut(&mut self.content).write_times.write_back(before, self.log_end);
+    }
+
     /// Truncates the log to `to`, or to the start of the batch that contains it, and adjusts the high watermark, epochs
     /// and producer state. Returns the bytes removed, or `None` if there was nothing to remove.
     pub(super) fn truncate(&mut self, to: u64) -> Option<u64> {
@@ -198,6 +211,7 @@ impl Log {
         let bytes =
             (keep..content.batches.end()).map(|index| u64::from(content.size(content.batches.header(index)))).sum();
         content.batches.truncate(keep);
+        content.write_times.truncate(self.log_end);
         content.producers = content.batches.producers();
         content.epochs.truncate_from_end(self.log_end);
         content.segments.cut(bytes, self.log_end);
@@ -333,14 +347,15 @@ impl Log {
         self.content.segments.bytes_from(recovery_point) + self.torn
     }
 
-    /// Simulates a power loss. `survivors` maps the number of unflushed batches to the number that survive. Returns
-    /// whether any were lost.
+    /// Simulates a power loss. `survivors` maps the number of batches that are only in the page cache to the number
+    /// that survive. Returns whether any were lost.
     pub(super) fn lose_page_cache(&mut self, survivors: impl FnOnce(u64) -> u64) -> bool {
         let before = (self.log_end, self.high_watermark);
         // A log never ends below its start (`LogLoader.recoverLog`).
-        let first_unsynced = self.index_of(self.synced.max(self.log_start));
-        let unsynced = self.content.batches.end() - first_unsynced;
-        if unsynced > 0 {
+        let flushed = self.synced.max(self.log_start);
+        if flushed < self.log_end {
+            let first_unsynced = self.index_of(flushed.max(self.content.write_times.written_back()));
+            let unsynced = self.content.batches.end() - first_unsynced;
             let survivors = survivors(unsynced as u64) as usize;
             assert!(survivors <= unsynced, "a power loss adds no batch");
             if survivors < unsynced {

@@ -63,7 +63,7 @@ final class Commands implements Environment {
       case SURROUNDINGS -> {
         Clock clock = new Clock(in.getLong(), in.getLong(), in.getInt(), in.getLong());
         unit.machine.update(clock, in.get() != 0, in.getLong());
-        unit.machine.disk.update(in.getLong(), in.get(), in.getLong());
+        unit.machine.disk.update(in.getLong(), in.get(), in.getLong(), in.getLong());
       }
       case ACCEPTED -> {
         int socket = in.getInt();

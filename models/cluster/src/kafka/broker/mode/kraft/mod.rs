@@ -68,6 +68,10 @@ impl KraftMode {
         self.quorum.raft.crash(loss, random)
     }
 
+    pub(super) fn metadata_log(&mut self) -> &mut Raft {
+        &mut self.quorum.raft
+    }
+
     /// Returns the metadata log, for a broker that goes back to ZooKeeper mode.
     pub(super) fn into_log(self) -> Raft {
         self.quorum.raft

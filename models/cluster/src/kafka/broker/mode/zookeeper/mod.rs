@@ -111,6 +111,13 @@ impl ZooKeeperMode {
         self.migrating.map(|it| it.quorum.raft).or(self.old_log.map(|log| *log))
     }
 
+    pub(super) fn metadata_log(&mut self) -> Option<&mut Raft> {
+        match &mut self.migrating {
+            Some(migrating) => Some(&mut migrating.quorum.raft),
+            None => self.old_log.as_deref_mut(),
+        }
+    }
+
     /// Takes over the previous incarnation's metadata log. Since KAFKA-16463 a migrating broker erases it instead.
     pub(super) fn inherit(&mut self, log: Option<Raft>, spec: &BrokerSpec, loss: Loss, random: &mut Random) {
         let Some(mut log) = log.filter(|_| spec.defects.has(Defect::OldMetadataLogKept)) else { return };

@@ -7,11 +7,13 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use faultline_types::fingerprint::Fingerprint;
+use faultline_types::time::Instant;
 
 use crate::kafka::kraft::records::Batch;
 use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::kraft::voters::Voters;
 use crate::kafka::protocol::EpochEnd;
+use crate::write_times::WriteTimes;
 
 /// Batches per chunk. Clones share chunks until they write to them.
 const CHUNK: usize = 64;
@@ -51,6 +53,7 @@ pub(super) struct Log {
     synced: u64,
     /// Incremented on truncation, so that an earlier flush does not cover batches appended since.
     generation: u64,
+    write_times: WriteTimes,
 }
 
 impl Log {
@@ -84,6 +87,16 @@ impl Log {
         if generation == self.generation {
             self.synced = self.synced.max(end.min(self.end));
         }
+    }
+
+    /// Records the time of the next append.
+    pub(super) fn note_write(&mut self, now: Instant) {
+        self.write_times.note(now, self.end);
+    }
+
+    /// Records that the kernel has written back what was appended before `before`.
+    pub(super) fn write_back(&mut self, before: Instant) {
+        self.write_times.write_back(before, self.end);
     }
 
     /// Returns the latest voter set in the log, committed or not.
@@ -186,6 +199,7 @@ impl Log {
             self.generation += 1;
         }
         self.synced = self.synced.min(self.end);
+        self.write_times.truncate(self.end);
         while self.epochs.last().is_some_and(|last| last.start >= self.end) {
             self.epochs.pop();
         }
@@ -203,12 +217,12 @@ impl Log {
         bytes
     }
 
-    /// Applies a power loss. `survivors` maps the number of unflushed batches to the number that survive. Returns the
-    /// bytes lost.
+    /// Applies a power loss. `survivors` maps the number of batches that are only in the page cache to the number that
+    /// survive. Returns the bytes lost.
     pub(super) fn lose_page_cache(&mut self, survivors: impl FnOnce(u64) -> u64) -> u64 {
-        let first = self.index_of(self.synced);
-        let unsynced = self.len - first;
-        let keep = if unsynced > 0 { first + survivors(unsynced as u64) as usize } else { self.len };
+        let first = self.index_of(self.synced.max(self.write_times.written_back()));
+        let is_flushed = self.index_of(self.synced) == self.len;
+        let keep = if is_flushed { self.len } else { first + survivors((self.len - first) as u64) as usize };
         let cut_at = if keep < self.len { self.entry(keep).batch.base_offset } else { self.end };
         let lost = self.truncate(cut_at);
         self.synced = self.end;

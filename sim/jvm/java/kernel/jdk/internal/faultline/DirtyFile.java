@@ -7,38 +7,38 @@ import java.util.ArrayList;
 
 /** The writes to a file that are only in the page cache, with what undoes them. */
 final class DirtyFile {
-  /** The age at which Linux usually writes a file back ({@code vm.dirty_expire_centisecs}). */
-  private static final long EXPIRY = 30_000 * Scheduler.MILLISECOND;
+  /** The age at which a closed file is durable on a disk without write-back. */
+  private static final long CLOSED_EXPIRY = 30_000 * Scheduler.MILLISECOND;
 
-  /** A write, with the file's size before it and the bytes that it replaced. */
-  private record Write(long number, long position, long length, long size, byte[] old) {}
+  /** A write, with its true time, the file's size before it and the bytes that it replaced. */
+  private record Write(long number, long at, long position, long length, long size, byte[] old) {}
 
   /** A descriptor of its own, which follows the file through renames and the end of its process. */
   private final RandomAccessFile file;
 
   private final ArrayList<Write> writes = new ArrayList<>();
 
-  /** The descriptor and the true time of the last write. */
+  /** The path of the first write, which decides the file's directory. It may be null. */
+  final String path;
+
+  /** The descriptor of the last write. */
   private FileDescriptor writer;
 
-  private long writtenAt;
-
-  DirtyFile(String path) throws IOException {
-    file = new RandomAccessFile(path, "rw");
+  DirtyFile(String link, String path) throws IOException {
+    file = new RandomAccessFile(link, "rw");
+    this.path = path;
   }
 
   /** Records a write that is about to happen. Returns the bytes by which it grows the file. */
   long record(FileDescriptor by, long number, long position, long length) throws IOException {
-    writeBack();
     writer = by;
-    writtenAt = Scheduler.now();
     long size = file.length();
     byte[] old = new byte[(int) Math.clamp(size - position, 0, length)];
     if (old.length > 0) {
       file.seek(position);
       file.readFully(old);
     }
-    writes.add(new Write(number, position, length, size, old));
+    writes.add(new Write(number, Scheduler.now(), position, length, size, old));
     return length - old.length;
   }
 
@@ -47,12 +47,21 @@ final class DirtyFile {
     writes.removeIf(write -> write.number <= number);
   }
 
+  /** Makes the writes durable that are at least {@code age} old. */
+  void writeBack(long age) {
+    int old = 0;
+    while (old < writes.size() && Scheduler.now() - writes.get(old).at >= age) {
+      old++;
+    }
+    writes.subList(0, old).clear();
+  }
+
   /**
-   * Makes an old file durable if its writer has closed it. An open one is a log, whose writes stay
-   * at risk until an fsync, as in the models. Linux promises no more.
+   * Makes an old file durable if its writer has closed it. Even without write-back only logs stay
+   * at risk, as in the models: no server would start without the files that it wrote long ago.
    */
-  void writeBack() {
-    if (writer != null && !writer.valid() && writtenAt + EXPIRY <= Scheduler.now()) {
+  void writeBackIfClosed() {
+    if (!isClean() && !writer.valid() && writes.getLast().at + CLOSED_EXPIRY <= Scheduler.now()) {
       writes.clear();
     }
   }

@@ -52,6 +52,10 @@ public final class Disk {
   private long used;
   private int writeError;
   private long failingDirs;
+
+  /** The age from which writes are durable without an fsync; negative without write-back. */
+  private long writeBackAge = -1;
+
   private long writes;
   private int tokens;
   private int sweepAt = FIRST_SWEEP;
@@ -73,7 +77,12 @@ public final class Disk {
   }
 
   /** Applies the engine's view of the disk. */
-  public void update(long freeBytes, int error, long failing) {
+  public void update(long freeBytes, int error, long failing, long age) {
+    if (failing != failingDirs || age != writeBackAge) {
+      // A fault does not undo what was written back before it.
+      writeBack();
+    }
+    writeBackAge = age;
     free = freeBytes;
     writeError = error;
     failingDirs = failing;
@@ -97,8 +106,10 @@ public final class Disk {
     DirtyFile known = dirty.get(file.inode());
     if (known == null) {
       sweep();
-      known = new DirtyFile(file.link());
+      known = new DirtyFile(file.link(), path);
       dirty.put(file.inode(), known);
+    } else if (writeBackAge < 0) {
+      known.writeBackIfClosed();
     }
     long growth = known.record(file.descriptor().get(), ++writes, position, length);
     written += growth;
@@ -149,12 +160,19 @@ public final class Disk {
   }
 
   private void checkDir(String path) throws IOException {
+    if (isInFailingDir(path)) {
+      throw failure(IO);
+    }
+  }
+
+  private boolean isInFailingDir(String path) {
     for (int i = 0; failingDirs != 0 && path != null && i < Math.min(dirs.size(), 64); i++) {
       boolean isInside = (path + "/").contains("/" + machine.name + "/" + dirs.get(i) + "/");
       if (isInside && (failingDirs >>> i & 1) != 0) {
-        throw failure(IO);
+        return true;
       }
     }
+    return false;
   }
 
   /** Finds the space of deleted files. It matters only once the disk is full. */
@@ -186,7 +204,7 @@ public final class Disk {
     }
     for (Iterator<DirtyFile> files = dirty.values().iterator(); files.hasNext(); ) {
       DirtyFile file = files.next();
-      file.writeBack();
+      writeBack(file);
       if (file.isClean()) {
         file.close();
         files.remove();
@@ -197,7 +215,17 @@ public final class Disk {
 
   /** Writes back what the kernel would have. It must precede a kill, which closes all files. */
   public void writeBack() {
-    dirty.values().forEach(DirtyFile::writeBack);
+    for (DirtyFile file : dirty.values()) {
+      writeBack(file);
+    }
+  }
+
+  private void writeBack(DirtyFile file) {
+    if (writeBackAge < 0) {
+      file.writeBackIfClosed();
+    } else if (!isInFailingDir(file.path)) {
+      file.writeBack(writeBackAge);
+    }
   }
 
   /** Forgets the fsyncs of a process that has ended. Its writes stay in the page cache. */
