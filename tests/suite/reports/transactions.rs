@@ -131,12 +131,15 @@ fn a_mistake_of_the_application_is_not_blamed_on_kafka() {
     assert!(causes.iter().all(|cause| cause.id != CauseId::KnownDefect), "{}", ran.text());
 }
 
+/// Keeps the workload's partitions writable with one broker.
+const WRITABLE: &str = "min.insync.replicas: 1";
+
 /// Runs a lone producer through an outage of `__transaction_state` that outlasts its transaction's timeout.
 fn run_through_outage(version: &str, options: &str, transactions: &str) -> Ran {
     let changes: [(&str, &str); 5] = [
         ("FIRST", transactions),
         ("version: fixed", &format!("version: {version}")),
-        ("options: {min", &format!("options: {{{options}min")),
+        ("min.insync.replicas: 2", options),
         ("    - {host: second, transactions: {abort: 20%}}\n", ""),
         ("records_per_second: 20", "records_per_second: 5"),
     ];
@@ -147,17 +150,18 @@ fn run_through_outage(version: &str, options: &str, transactions: &str) -> Ran {
 #[test]
 fn an_abort_that_cannot_be_stored_fences_the_producer_where_kafka_raises_the_epoch_first() {
     for (version, options, protocol, is_fenced) in [
-        ("3.9.1", "", 1, true),
-        ("4.0.0", "", 2, true),
-        ("4.1.1", "transaction.version: 1, ", 1, true),
-        ("4.1.1", "", 1, false),
-        ("4.1.1", "", 2, false),
+        ("3.9.1", WRITABLE, 1, true),
+        // The producer waits for its sends, and so hears of it only after the outage.
+        ("3.9.1", "min.insync.replicas: 2", 1, true),
+        ("4.0.0", WRITABLE, 2, true),
+        ("4.1.1", "min.insync.replicas: 1, transaction.version: 1", 1, true),
+        ("4.1.1", WRITABLE, 1, false),
+        ("4.1.1", WRITABLE, 2, false),
     ] {
         let ran = run_through_outage(version, options, &format!("{{commit_interval: 1s, protocol: {protocol}}}"));
-        let outage_ends = ran.finished.start + Span::from_secs(95);
         let errors = &ran.report.answer.impact.transactions.fatal_errors;
-        let fenced = errors.iter().find(|fatal| fatal.error == ErrorCode::ProducerFenced && fatal.at < outage_ends);
-        assert_eq!(fenced.is_some(), is_fenced, "{version} {options}protocol {protocol}\n{}", ran.text());
+        let fenced = errors.iter().find(|fatal| fatal.error == ErrorCode::ProducerFenced);
+        assert_eq!(fenced.is_some(), is_fenced, "{version} {options}, protocol {protocol}\n{}", ran.text());
         assert!(!ran.text().contains("own transactional.id"), "{}", ran.text());
         if let Some(fatal) = fenced {
             assert_eq!(fatal.cause, CauseId::TransactionTimeout);
@@ -168,7 +172,7 @@ fn an_abort_that_cannot_be_stored_fences_the_producer_where_kafka_raises_the_epo
 
 #[test]
 fn a_producer_that_has_stopped_is_not_said_to_wait() {
-    let ran = run_through_outage("3.9.1", "", "{commit_interval: 1s, on_fatal: stop}");
+    let ran = run_through_outage("3.9.1", WRITABLE, "{commit_interval: 1s, on_fatal: stop}");
     ran.assert_prints(&["stopped after a fatal error, so nothing writes to orders-"]);
     assert!(!ran.text().contains("waiting for an acknowledgement"), "{}", ran.text());
 }

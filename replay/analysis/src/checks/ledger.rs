@@ -21,8 +21,8 @@ pub(crate) struct Txn {
     pub(crate) last_send: Instant,
     /// The partitions that the application sent records to.
     pub(crate) partitions: Vec<TopicPartition>,
-    /// Its `transaction.timeout.ms`, once a coordinator has stored it as Ongoing.
-    pub(crate) timeout: Option<Span>,
+    /// The time at which a coordinator first stored it as Ongoing, and its `transaction.timeout.ms`.
+    pub(crate) opened: Option<(Instant, Span)>,
     /// The time at which a coordinator first stored a new producer for its id after it began.
     pub(crate) replaced_at: Option<Instant>,
     pub(crate) end: Option<End>,
@@ -107,7 +107,7 @@ impl Ledger {
             began,
             last_send: began,
             partitions: Vec::new(),
-            timeout: None,
+            opened: None,
             replaced_at: None,
             end: None,
             decision: None,
@@ -142,7 +142,7 @@ impl Ledger {
         if let Some(index) = self.undecided.get(&record.id) {
             let txn = &mut self.all[*index];
             if record.state == TxnState::Ongoing {
-                txn.timeout = Some(record.timeout);
+                txn.opened.get_or_insert((seen.at, record.timeout));
             } else if record.state == TxnState::Empty && cause == StateCause::Request {
                 txn.replaced_at.get_or_insert(seen.at);
             }

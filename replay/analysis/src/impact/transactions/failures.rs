@@ -208,7 +208,7 @@ fn why(
 /// The stored decision may not say so. In version 1 of the protocol a coordinator fences the producer before it stores
 /// the abort, which may then be left to its successor or to a new producer's InitProducerId.
 fn outlasted_timeout(txn: &Txn, at: Instant, is_shared: bool) -> Option<Span> {
-    let timeout = txn.timeout?;
+    let (_, timeout) = txn.opened?;
     let Some(decision) = txn.decision else { return (at - txn.began > timeout).then_some(timeout) };
     let has_outlasted = at.min(decision.at) - txn.began > timeout;
     // A coordinator whose clock jumps ahead aborts early.
@@ -220,8 +220,14 @@ fn outlasted_timeout(txn: &Txn, at: Instant, is_shared: bool) -> Option<Span> {
 fn describe_abort(txn: &Txn, at: Instant, state: &State) -> (String, &'static str) {
     // A write that succeeds is committed well within this time.
     const PROMPT: Span = Span::from_secs(1);
+    // The producer may hear of it much later than the coordinator's first attempt, if its sends are held up too.
+    let brokers = state.scenario.cluster.kafka.brokers.iter();
+    let scan_ms = brokers.map(|broker| broker.config.transaction_abort_timed_out_transaction_cleanup_interval_ms).max();
+    let scan = Span::from_ms(scan_ms.unwrap_or(0).into());
+    let first_attempt = txn.opened.map_or(at, |(opened, timeout)| at.min(opened + timeout + scan));
+
     let until = match txn.decision {
-        Some(decision) if decision.at <= at + PROMPT => {
+        Some(decision) if decision.at <= first_attempt + PROMPT => {
             return ("so its coordinator fenced the producer and aborted it".to_owned(), REPEAT);
         }
         Some(decision) => format!(" until {}", moment(decision.at, state)),
