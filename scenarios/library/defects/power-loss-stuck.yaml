@@ -6,6 +6,13 @@ description: |-
   fetchers stop permanently at a batch that straddles their log end. The result is four brokers, one controller, a
   healthy ensemble, and partitions that accept no writes.
 base: power-loss-everywhere
+topology:
+  # Without write-back, the brokers' logs end far enough apart for the bug to show in a few seeds.
+  hosts:
+    kafka1.lon: {disk: {write_back: never}}
+    kafka2.lon: {disk: {write_back: never}}
+    kafka3.fra: {disk: {write_back: never}}
+    kafka4.fra: {disk: {write_back: never}}
 cluster: {kafka: {defects: [unnoticed-restart]}}
 expect:
   # Empty values remove what the base sets.

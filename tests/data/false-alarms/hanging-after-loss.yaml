@@ -4,9 +4,9 @@ topology:
     kafka1.frankfurt: {site: frankfurt}
     kafka2.london: {site: london}
     kafka3.frankfurt: {site: frankfurt}
-    kafka4.london: {site: london}
+    kafka4.london: {site: london, disk: {write_back: never}}
     zk2.frankfurt: {site: frankfurt}
-    zk3.london: {site: london}
+    zk3.london: {site: london, disk: {write_back: never}}
     app.frankfurt: {site: frankfurt}
   links:
     - {from: london, to: frankfurt, delay: 15ms, jitter: 200us}

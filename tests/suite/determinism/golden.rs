@@ -7,11 +7,11 @@ use crate::{lightened, run, scenario};
 
 /// Scenario, seed and fingerprint under the scenario's own load, which also packs long histories.
 const FULL: &[(&str, u64, u64)] =
-    &[("stretch-cluster", 7, 0x060d_76db_fa4f_cb14), ("kraft-stretch-cluster", 1, 0x6d5f_66a6_efd8_2f34)];
+    &[("stretch-cluster", 7, 0x47d3_74dd_3a73_8db3), ("kraft-stretch-cluster", 1, 0x6d5f_66a6_efd8_2f34)];
 /// Scenario, seed and fingerprint under a light load.
 const LIGHT: &[(&str, u64, u64)] = &[
-    ("stretch-cluster", 4, 0x8bb8_5093_9e04_59fe),
-    ("stretch-cluster", 101, 0x764d_4ce0_3ce8_6884),
+    ("stretch-cluster", 4, 0x6d8e_2001_700b_7cfe),
+    ("stretch-cluster", 101, 0xb876_20f5_9b75_3309),
     ("wan-cut-zero-controllers", 1, 0x8d35_d2a5_da55_e7f3),
     ("one-way-wan-cut", 2, 0x15b1_fd1c_58c2_fa8c),
     ("three-zookeepers-2-1", 3, 0x9c1c_97e8_3199_fe9c),
