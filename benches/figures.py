@@ -27,7 +27,7 @@ from typing import Any
 Json = dict[str, Any]
 
 REPOSITORY = Path(__file__).resolve().parent.parent
-VERDICTS = ("pass", "degraded", "fail")
+VERDICTS = ("pass", "degraded", "cannot-judge", "fail")
 # Exit status 1 reports a violation, which is a result like any other.
 RESULT_STATUSES = (0, 1)
 # `ru_maxrss` is in bytes on macOS and in KiB elsewhere.

@@ -60,7 +60,7 @@ fn the_fix_for_a_single_replica_passes_the_campaign() {
     let recipe = format!("fuzz {cluster} --fault-budget one-host --allow known-bugs --max-lost 0");
     let line = format!("{recipe} --seeds 1..2");
     let red = assert_exit(&command(dir.path()).env(FIX_RERUNS, "1").args(line.split(' ')).output().unwrap(), 1);
-    assert_contains(&red, &["had a replication factor of 1"]);
+    assert_contains(&red, &["acknowledged records lost", "The only replica of the partition"]);
     line_with(&red, &["Raise the replication factor", "min.insync.replicas=2", "-> 0"]);
 
     let fix = "--replication-factor 3 --set min.insync.replicas=2";

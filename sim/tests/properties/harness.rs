@@ -70,7 +70,9 @@ impl Case {
 impl Report {
     /// Parses the output of a command that reached a verdict.
     pub(crate) fn of(output: &Output) -> Result<Self, String> {
-        let Some(exit @ (0 | 1)) = output.status.code() else {
+        // A refusal has status 2 as well, but no report.
+        let status = output.status.code().filter(|_| !output.stdout.is_empty());
+        let Some(exit @ 0..=2) = status else {
             return Err(format!("{}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
         };
         let lines = serde_json::Deserializer::from_slice(&output.stdout).into_iter().map(Result::unwrap).collect();

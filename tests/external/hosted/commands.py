@@ -75,7 +75,7 @@ class Commands(unittest.TestCase):
 
     def test_an_allowed_loss_is_reproduced_only_by_a_loss(self) -> None:
         words = ("run", "small.yaml", "--seed", "0", "--fault", "lose-disk broker1 at 5s for 1s", "--record", "a.flt")
-        self.assertIn("DEGRADED  DATA LOSS", self.sim(0, *words))
+        self.assertIn("DEGRADED  DATA LOSS", self.sim(0, *words, "--allow", "lost-records"))
         self.assertRegex(self.hosted(0, "replay", "a.flt"), "^reproduced: lost-records")
 
     def test_a_campaign_runs_on_the_jars(self) -> None:

@@ -42,7 +42,7 @@ FULL_RANGE_EVERY = 20
 SPANS = ("write_outage_ns", "read_outage_ns", "recovery_ns", "split_brain_ns")
 SECOND = 1_000_000_000
 # The outcomes of a run without a violation. It fails if it misses an expectation of its scenario.
-STATUSES = ("pass", "degraded", "fail")
+STATUSES = ("pass", "degraded", "cannot-judge", "fail")
 # The exceptions of Kafka's code, which no model has.
 EXCEPTION = "KAFKA-EXCEPTION"
 # The keys that make a scenario run on Kafka's jars.

@@ -6,12 +6,14 @@ use std::process::Output;
 use serde_json::Value;
 
 use super::gates::Gate;
-use super::question::{Answer, Question, list, word};
+use super::question::{Answer, Question, list, number, word};
 use super::{Checked, Outcome};
 use crate::common::{FIX_RERUNS, all_output, page_data, text};
 use crate::properties::harness::ensure;
 
 /// Compares the JSON report with some of the other outputs. They take turns, since each costs a run.
+const VERDICTS: [&str; 3] = ["PASS  ", "DEGRADED  ", "FAIL  "];
+
 pub(super) fn check(question: &Question, answer: &Answer) -> Checked {
     match question.seed % 3 {
         0 => check_terminal_and_replay(question, answer)?,
@@ -23,15 +25,14 @@ pub(super) fn check(question: &Question, answer: &Answer) -> Checked {
 
 fn same_headline(command: &str, output: &Output, answer: &Answer) -> Result<(), String> {
     let printed = all_output(output);
-    let verdict =
-        printed.lines().find(|line| ["PASS  ", "DEGRADED  ", "FAIL  "].iter().any(|word| line.contains(word)));
+    let verdict = printed.lines().find(|line| VERDICTS.iter().any(|word| line.contains(word)));
     let expected = answer.headline();
     ensure!(verdict.is_some_and(|line| line.ends_with(expected)), "{command} has {verdict:?}, and JSON `{expected}`");
     Ok(())
 }
 
 fn same_status(command: &str, output: &Output, answer: &Answer) -> Result<(), String> {
-    let expected = i32::from(answer.is_red());
+    let expected = i32::try_from(number(&answer.line("end")["exit"])).expect("it is a status");
     ensure!(output.status.code() == Some(expected), "{command} has {}: {}", output.status, answer.headline());
     Ok(())
 }
@@ -85,7 +86,7 @@ fn first_block(printed: &str) -> String {
 
 /// Like [`first_block`], for a report that may begin with the check before maintenance.
 fn verdict_block(printed: &str) -> String {
-    let is_verdict = |line: &str| ["PASS  ", "DEGRADED  ", "FAIL  "].iter().any(|word| line.starts_with(word));
+    let is_verdict = |line: &str| VERDICTS.iter().any(|word| line.starts_with(word));
     first_block(&String::from_iter(printed.split_inclusive('\n').skip_while(|line| !is_verdict(line))))
 }
 
@@ -99,7 +100,7 @@ fn with_fixes(question: &Question, answer: &Answer, subcommand: &str, flags: &[&
 }
 
 fn header_of(question: &Question, output: &Output) -> Result<Value, String> {
-    ensure!(matches!(output.status.code(), Some(0 | 1)), "report: {}", all_output(output));
+    ensure!(matches!(output.status.code(), Some(0..=2)), "report: {}", all_output(output));
     Ok(page_data(&question.directory.join("page.html"))["header"].take())
 }
 

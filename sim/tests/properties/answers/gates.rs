@@ -100,7 +100,11 @@ impl fmt::Display for Gate {
 
 pub(super) fn check(question: &Question, answer: &Answer) -> Checked {
     let is_violated = answer.has_effect("invariant");
-    let must_fail = is_violated || question.gates.iter().any(|gate| gate.is_missed(answer));
+    let is_harmed =
+        ["lost-records", "skipped-records", "lost-offsets", "lost-metadata", "not-recovered", "unsafe-stop"]
+            .into_iter()
+            .any(|id| answer.has_effect(id));
+    let must_fail = is_violated || is_harmed || question.gates.iter().any(|gate| gate.is_missed(answer));
     ensure!(answer.is_red() == must_fail, "the figures do not give exit status {}: {}", answer.exit, answer.headline());
     ensure!(!must_fail || answer.exit == 1, "the process exited with 0: {}", answer.headline());
 

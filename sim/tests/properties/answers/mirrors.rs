@@ -290,9 +290,10 @@ pub(super) fn check_fewer_topics(question: &Question, _: &Answer) -> Checked {
     let filter = random.pick(&["topics=orders", "topics.exclude=pay.*", "topics=order*", "topics=${env:TOPICS}"]);
     let directory = question.directory.join("conf");
     let whole = std::fs::read_to_string(directory.join("mm2.properties")).unwrap();
-    for (text, status) in [(format!("{whole}east->west.{filter}\n"), 1), (whole, 0)] {
+    let missed = if filter.contains("${") { 2 } else { 1 };
+    for (text, status) in [(format!("{whole}east->west.{filter}\n"), missed), (whole, 0)] {
         write(&directory, "mm2.properties", text);
-        let goal = ["--max-lost=1000", "--max-outage=10m", "--check", "--seeds=1", "--goal-only"];
+        let goal = ["--max-lost=1000", "--max-outage=10m", "--seeds=1", "--goal-only"];
         // A flow that copies nothing is not simulated, and so has no settings.
         let options = question.options.iter().filter(|option| !option.starts_with("--set=mirror."));
         let audit = question.program().arg("audit").args(options).args(goal).output().unwrap();

@@ -70,9 +70,9 @@ fn question(seed: u64) -> Question {
 
 fn check(question: &Question, coverage: &mut Coverage) -> Result<(), String> {
     let run = question.output("run", &["--quiet", "--record=run.flt"]);
-    ensure!(matches!(run.status.code(), Some(0 | 1)), "run: {}", all_output(&run));
+    ensure!(matches!(run.status.code(), Some(0..=2)), "run: {}", all_output(&run));
     let report = question.program().args(["report", "run.flt", "--out=page.html"]).output().unwrap();
-    ensure!(matches!(report.status.code(), Some(0 | 1)), "report: {}", all_output(&report));
+    ensure!(matches!(report.status.code(), Some(0..=2)), "report: {}", all_output(&report));
     let page = page_data(&question.directory.join("page.html"));
 
     let moments = moments(&page, question.seed);

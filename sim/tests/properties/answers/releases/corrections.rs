@@ -3,6 +3,7 @@
 //! List one only if the earlier status was wrong, and make its condition as narrow as the correction. Anything else
 //! that changes a status is a break, and must be undone.
 
+use scenarios::expect::DecisiveFindings;
 use serde_json::Value;
 
 use super::{Change, Reply};
@@ -22,6 +23,18 @@ pub(super) struct Correction {
 pub(super) struct Version([u32; 3]);
 
 const CORRECTIONS: &[Correction] = &[
+    Correction {
+        version: Version([0, 2, 0]),
+        entry: "Lost data and a cluster that does not recover fail every command",
+        explains: |change| {
+            change.new.status.exit == Some(1) && DecisiveFindings::ALL.ids().any(|id| has_effect(&change.new, id))
+        },
+    },
+    Correction {
+        version: Version([0, 2, 0]),
+        entry: "`CANNOT JUDGE` exits with 2",
+        explains: |change| change.new.status.exit == Some(2) && change.new.status.verdict.starts_with("cannot"),
+    },
     Correction {
         version: Version([0, 1, 6]),
         entry: "A controller that restarts on a full disk",
