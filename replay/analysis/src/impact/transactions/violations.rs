@@ -294,6 +294,8 @@ fn an_aborted_read_concerns_a_transaction_only_after_an_abort() {
             version: faultline_types::kafka::transaction::TxnVersion::V2,
             began: at,
             last_send: at,
+            opened: None,
+            replaced_at: None,
             partitions: Vec::new(),
             end: Some(crate::checks::ledger::End { at, outcome: Some(outcome), error: None, is_crash: false }),
             decision: None,

@@ -422,10 +422,6 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
         "warnings": warnings,
         "status": impacts.status(),
         "impact": impacts.json(),
-        "tests_guarantees": spec.tests_guarantees(),
-        "lost_records": damage().map(|damage| damage.lost_records).sum::<u64>(),
-        "data_loss": damage().filter(|damage| damage.lost_records > 0).count(),
-        "no_recovery": damage().filter(|damage| damage.never_recovered).count(),
         "not_simulated": not_simulated,
         "undecided": report.impacts.is_undecided(),
         "doubt": report.impacts.doubt(),
@@ -452,6 +448,10 @@ pub fn json(report: &Report<'_>, dir: Option<&Path>, warnings: &[String], not_si
             "peak_memory_bytes": memory::peak(),
         },
     });
+    value["tests_guarantees"] = spec.tests_guarantees().into();
+    value["lost_records"] = damage().map(|damage| damage.lost_records).sum::<u64>().into();
+    value["data_loss"] = damage().filter(|damage| damage.lost_records > 0).count().into();
+    value["no_recovery"] = damage().filter(|damage| damage.never_recovered).count().into();
     if let Some(code) = &impacts.covered.code {
         value["kafka_code"] = json!(code);
         value["kafka_code"]["jars"] = json!(super::hosted::code(spec).map(|code| code.jars));

@@ -3,7 +3,7 @@
 //! List one only if the earlier status was wrong, and make its condition as narrow as the correction. Anything else
 //! that changes a status is a break, and must be undone.
 
-use scenarios::expect::DecisiveFindings;
+use faultline_scenario::expect::DecisiveFindings;
 use serde_json::Value;
 
 use super::{Change, Reply};
