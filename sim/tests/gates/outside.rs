@@ -157,7 +157,7 @@ fn only_stranded_leaders_fail_a_sound_cluster_within_one_site() {
 
     let fuzz = format!("{fuzz} --allow stranded-leader");
     let passed = case.sim(&fuzz, 0);
-    assert_contains(&passed, &["PASS  8 schedules", "; --allow stranded-leader accepts that.", "outage outside"]);
+    assert_contains(&passed, &["PASS  8 schedules", "is accepted as `stranded-leader`.", "outage outside"]);
     let failed = case.sim(&format!("{fuzz} --set min.insync.replicas=3"), 1);
     assert_contains(&failed, &["outside the failed site (limit: --max-outage-outside 1m)"]);
 }

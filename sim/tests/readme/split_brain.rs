@@ -4,7 +4,7 @@ use super::terminal::{Terminal, assert_verdict, printed_command};
 use crate::common::{assert_contains, line_with};
 
 const FUZZ: &str = "sim fuzz wan-cut-two-controllers --keep-configuration --profile wan --topics 1 --rate 10 \
-                    --seeds 61..63 --deny split-brain --out split";
+                    --fault-budget none --seeds 61..63 --deny split-brain --out split";
 
 #[test]
 fn a_recorded_split_brain_is_shrunk_to_a_pause() {

@@ -120,7 +120,7 @@ fn a_cut_between_single_replicas_stalls_each_producer_for_the_whole_cut() {
 
 #[test]
 fn a_group_that_retention_overtakes_has_skipped_records_and_has_not_caught_up() {
-    let (text, summary) = run("retention-overtakes-group.yaml --seed 1");
+    let (text, summary) = run("retention-overtakes-group.yaml --seed 1 --allow skipped-records");
     // A pause of 60 s at 50 records/s, and the rebalance after it.
     let skipped = summary.within("skipped_records", 2_900..=3_300);
     text.first_line().line(&["DEGRADED", "Group orders skipped"]);
@@ -144,7 +144,7 @@ fn elections_without_a_winner_are_reported_with_the_metadata_stall() {
 
 #[test]
 fn writes_below_min_isr_name_the_setting_and_the_error() {
-    let (text, summary) = run("below-min-isr.yaml --seed 1");
+    let (text, summary) = run("below-min-isr.yaml --seed 1 --allow unsafe-stop");
     text.first_line().line(&["DEGRADED", "writes stalled", "broker1 and broker2 were stopped"]);
     text.head().line(&["could not write to any of 6 partitions"]);
     for part in [text.head(), text.timeline()] {
@@ -165,7 +165,7 @@ fn duplicates_account_for_the_difference_between_records_sent_and_delivered() {
 
 #[test]
 fn failed_rebalances_are_counted_and_traced_to_the_assignment_that_cannot_be_stored() {
-    let (text, summary) = run("rebalance-loop.yaml --seed 1");
+    let (text, summary) = run("rebalance-loop.yaml --seed 1 --allow unsafe-stop");
     // One rebalance fails every 100 ms for 50 s.
     let failed = summary.within("failed_rebalances", 450..=550);
     assert_eq!(text.head().count(" group rebalances failed"), failed);
@@ -214,7 +214,7 @@ fn survey_leads_with_the_range_of_outage_loss_and_recovery() {
 #[test]
 fn each_gate_fails_run_survey_and_fuzz_only_beyond_its_limit() {
     let directory = Directory::new();
-    let fuzz = "fuzz --scenario stretch-cluster --keep-configuration --set acks=1 --duration 60s";
+    let fuzz = "fuzz --scenario stretch-cluster --fault-budget none --keep-configuration --set acks=1 --duration 60s";
     // `harmed` loses records and stalls writes, but violates no invariant. `healthy` passes.
     for (harmed, healthy) in [
         ("run power-loss-everywhere --duration 100s", "run stretch-cluster --cut 500ms --duration 60s"),

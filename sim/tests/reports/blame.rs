@@ -25,7 +25,7 @@ fn every_spelling_of_a_cut_is_blamed_for_the_records_that_it_kept_from_the_follo
 #[test]
 fn a_cut_that_stops_no_packet_tests_nothing() {
     for cut in ["cut zone-a zone-b", "cut zone-a to zone-b", "refuse zone-a zone-b"] {
-        let report = sim(&format!("{LIGHT} --fault '{cut} ports=2181 for 10s' --deny degraded"), false, 1);
+        let report = sim(&format!("{LIGHT} --fault '{cut} ports=2181 for 10s'"), false, 2);
         assert_contains(&report, &["the run tested nothing"]);
     }
 }

@@ -96,7 +96,7 @@ fn what_a_mirror_could_not_copy_over_a_cut_link_is_beyond_the_design() {
     line_with(&report, &["Class ", "A failure beyond what", "without the faults of its link"]);
 
     let faults = ["cut london frankfurt for 20s", "host-crash london at 25s forever"];
-    let report = red(clusters, &faults, "--deny lost-everywhere");
+    let report = red(clusters, &faults, "--deny lost-everywhere --allow not-recovered");
     line_with(&report, &["Class ", "A failure beyond what", "a mirror copies a record only after"]);
 }
 

@@ -35,9 +35,9 @@ fn a_missed_limit_comes_before_the_check_of_a_stop() {
     assert_contains(&report, &["\n\nUNSAFE  Losing brokers 1 and 2"]);
     assert_eq!(report.matches("topology: ").count(), 1, "{report}");
 
-    // Here only the check fails the command.
+    // The limit is met, and the stops fail both the run and the check.
     let report = sim(&format!("{stop} --fault 'stop broker3 at 10s for 5s'"), false, 1);
-    assert!(report.starts_with("UNSAFE  "), "{report}");
+    assert!(report.starts_with("FAIL  Nothing was lost") && report.contains("\n\nUNSAFE  "), "{report}");
     assert!(report.find("--max-lost 0 is met").unwrap() < report.find("topology: ").unwrap(), "{report}");
 }
 
@@ -80,11 +80,11 @@ fn a_missed_limit_comes_before_the_expectations_of_an_import() {
 
 #[test]
 fn a_failover_that_worked_has_no_mark_and_leads_with_the_skipped_records() {
-    let report = sim(&format!("run {LOSS_OF_EAST} {LIGHT} -v"), false, 0);
-    assert!(report.starts_with("DEGRADED  Group billing skipped"), "{report}");
+    let report = sim(&format!("run {LOSS_OF_EAST} {LIGHT} -v"), false, 1);
+    assert!(report.starts_with("FAIL  Group billing skipped"), "{report}");
     assert!(!report.contains("NO RECOVERY") && !report.contains("DATA LOSS"), "{report}");
 
-    let json = sim(&format!("run {LOSS_OF_EAST} {LIGHT} --format json --no-observations"), false, 0);
+    let json = sim(&format!("run {LOSS_OF_EAST} {LIGHT} --format json --no-observations"), false, 1);
     assert_contains(&json, &[r#""marks":["data-loss","no-recovery"]"#]);
 
     let report = sim(&format!("run {LOSS_OF_EAST} {LIGHT} --max-lost 0"), false, 1);
@@ -95,7 +95,9 @@ fn a_failover_that_worked_has_no_mark_and_leads_with_the_skipped_records() {
 
 #[test]
 fn a_comparison_omits_the_marks_of_an_abandoned_cluster_except_in_json() {
-    let compare = format!("compare {LOSS_OF_EAST} --kafka-version 3.9.1 --rate 2 --seeds 0..1 --vary linger.ms=0,5");
+    let compare = format!(
+        "compare {LOSS_OF_EAST} --kafka-version 3.9.1 --rate 2 --allow skipped-records --seeds 0..1 --vary linger.ms=0,5"
+    );
     let report = sim(&compare, false, 0);
     assert_contains(&report, &["writes resumed after the failover"]);
     assert!(!report.contains("NO RECOVERY") && !report.contains("DATA LOSS"), "{report}");
@@ -135,8 +137,8 @@ fn a_replay_has_the_first_block_of_its_run() {
 
 #[test]
 fn a_failover_to_a_standby_that_lacks_records_is_data_loss() {
-    let report = sim(&format!("run {LOSS_OF_EAST} --fault 'cut east west at 2s for 20s' {LIGHT}"), false, 0);
-    assert!(report.starts_with("DEGRADED  DATA LOSS: "), "{report}");
+    let report = sim(&format!("run {LOSS_OF_EAST} --fault 'cut east west at 2s for 20s' {LIGHT}"), false, 1);
+    assert!(report.starts_with("FAIL  DATA LOSS: "), "{report}");
 }
 
 #[test]
@@ -153,10 +155,10 @@ fn other_seeds_are_mentioned_only_with_a_visible_difference() {
     // Some of these seeds end with an open read outage, which is no mark.
     let question =
         "run --cluster @two-voters --kafka-version 3.6.0 --topics 1 --rate 30 --fault 'kill broker2 forever'";
-    let json = sim(&format!("{question} --format json --no-observations"), true, 0);
+    let json = sim(&format!("{question} --format json --no-observations"), true, 1);
     let others: Value = serde_json::from_str(line_with(&json, &["\"type\":\"other_seeds\""])).unwrap();
     assert_eq!(others["tried"], 4);
-    assert!(others["disagreeing"].as_array().unwrap().iter().all(|seed| seed["status"] != "degraded"), "{others}");
+    assert!(others["disagreeing"].as_array().unwrap().iter().all(|seed| seed["status"] != "fail"), "{others}");
 }
 
 #[test]

@@ -20,7 +20,12 @@ fn price(fix: &Value) -> &str {
 #[test]
 fn a_fix_after_which_a_broker_cannot_be_stopped_says_so_and_comes_last() {
     let faults = "--fault 'stop broker2 at 10s for 40s' --fault 'kill broker1 at 40s for 30s'";
-    let all = fixes(&format!("--cluster @unclean --kafka-version 3.9.1 --rate 4 --seed 0 {faults} --max-lost 0"), 1);
+    let all = fixes(
+        &format!(
+            "--cluster @unclean --kafka-version 3.9.1 --rate 4 --seed 0 {faults} --max-lost 0 --allow unsafe-stop"
+        ),
+        1,
+    );
     let [first, last] = &all[..] else { panic!("{all:?}") };
 
     assert_eq!(first["set"], json!(["topic.metrics.unclean.leader.election.enable=false"]));

@@ -3,7 +3,9 @@
 use std::path::Path;
 
 use crate::common::savings::{LONG_POLLS, ONE_KILL, SHORT_RECOVERY};
-use crate::common::{assert_contains, assert_exit, assert_refused, command, line_with, sim_line, test_dir, write};
+use crate::common::{
+    assert_contains, assert_exit, assert_refused, assert_verdict_status, command, line_with, sim_line, test_dir, write,
+};
 
 /// Runs a command with reruns for fixes. A word that starts with `@` names one of the inputs.
 fn run(line: &str, status: i32) -> String {
@@ -34,7 +36,7 @@ fn a_cluster_with_long_quorum_timeouts_starts_as_one_that_exists() {
     assert!(!report.contains("no effect") && !report.contains("NO RECOVERY"), "{report}");
 
     // Whatever the seed, losing a zone includes the case in which it has the controller.
-    let report = run("audit @long-quorum-timeouts.yaml --survive site-lost --goal-only --seeds 1", 0);
+    let report = run("audit @long-quorum-timeouts.yaml --survive site-lost --goal-only --seeds 1", 1);
     assert!(report.contains("GOAL MISSED") && !report.contains("FAIL"), "{report}");
 }
 
@@ -66,8 +68,8 @@ phases: {{warm_up: 1ms}}
 schedule: {{faults: {faults}}}"
         ),
     );
-    let report = assert_exit(&sim_line(directory.path(), "run early.yaml -v --rate 2"), 0);
-    assert_contains(&report, &["DEGRADED  No fault had any effect", "f0 kill controller: no effect"]);
+    let report = assert_exit(&sim_line(directory.path(), "run early.yaml -v --rate 2"), 2);
+    assert_contains(&report, &["CANNOT JUDGE  No fault had any effect", "f0 kill controller: no effect"]);
 }
 
 #[test]
@@ -82,10 +84,10 @@ fn a_second_ensemble_is_the_cause_and_loses_nothing_if_the_first_one_wins() {
 
 #[test]
 fn a_stall_is_followed_through_the_fault_that_kept_it_going_and_through_a_crash_loop() {
-    let report = run("run @slow-storage-blames-kill.yaml --seed 1 -v", 0);
+    let report = run("run @slow-storage-blames-kill.yaml --seed 1 -v --allow not-recovered", 0);
     assert_contains(first(&report, "Cause "), &["did not come back", "slow disk of"]);
 
-    let report = run("run @crash-loop-blames-stop.yaml --seed 1 -v", 0);
+    let report = run("run @crash-loop-blames-stop.yaml --seed 1 -v --allow not-recovered,unsafe-stop,lost-metadata", 0);
     line_with(&report, &["Cause ", "InconsistentClusterIdException", "lost disk of zk1"]);
 }
 
@@ -121,7 +123,7 @@ fn a_cause_gives_the_rule_and_the_figure_that_decided() {
     );
     assert_contains(&report, &["New records alone need 1.0 MB/s", "which was not in the ISR"]);
 
-    let report = run("run @old-timestamps.yaml --seed 1 -v", 0);
+    let report = run("run @old-timestamps.yaml --seed 1 -v", 1);
     assert_contains(first(&report, "Cause "), &["deleted by time", "made its timestamp 720 h old"]);
     assert_contains(first(&report, "Fix "), &["LogAppendTime"]);
 }
@@ -159,7 +161,7 @@ fn the_first_cause_is_that_of_the_headlines_stall() {
 #[test]
 fn two_stops_at_once_get_a_sequence_and_no_more_replicas() {
     let report =
-        run("run @two-brokers.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 4 --duration 200s -v", 0);
+        run("run @two-brokers.yaml --cluster @three-zones --kafka-version 3.9.1 --rate 4 --duration 200s -v", 1);
     assert_contains(first(&report, "Fix "), &["Do not run f1 \"stop broker5", "during f0 \"stop broker1"]);
     assert!(!report.contains("replication factor of"), "{report}");
 }
@@ -242,9 +244,9 @@ fn the_replay_file_of_a_session_misses_the_same_gate() {
 #[test]
 fn a_run_and_the_audit_move_the_same_vote_out_of_a_lost_site() {
     let advice = "Move the ZooKeeper server on z2a to c";
-    assert_contains(first(&run("run @two-votes-in-a-site.yaml -v", 0), "Fix "), &[advice, "write outage"]);
+    assert_contains(first(&run("run @two-votes-in-a-site.yaml -v", 1), "Fix "), &[advice, "write outage"]);
 
-    let report = run("audit @two-votes-in-a-site.yaml --survive site-lost --goal-only --seeds 1", 0);
+    let report = run("audit @two-votes-in-a-site.yaml --survive site-lost --goal-only --seeds 1", 1);
     assert_contains(&report, &[advice, "set `site: c` for the host z2a"]);
     assert!(!report.contains("zk2.c: {site: a}"), "{report}");
 }
@@ -265,13 +267,13 @@ phases: {{faults: 70s, quiet_limit: 60s}}
 schedule: {{faults: [{faults}]}}"
     );
     write(directory.path(), "case.yaml", file);
-    assert_exit(&sim_line(directory.path(), format!("run case.yaml -v {flags}").trim()), 0)
+    assert_verdict_status(&sim_line(directory.path(), format!("run case.yaml -v {flags}").trim()))
 }
 
 #[test]
 fn a_cut_of_a_port_that_nothing_uses_does_not_pass() {
     let cut = |port| with_faults(&format!("{{at: 5s, for: 3s, fault: cut, between: [n1, n2], ports: [{port}]}}"), "");
-    assert_contains(&cut(2181), &["DEGRADED  No fault had any effect", "it stopped no packet"]);
+    assert_contains(&cut(2181), &["CANNOT JUDGE  No fault had any effect", "it stopped no packet"]);
     assert!(cut(9092).starts_with("PASS"));
 }
 
@@ -306,6 +308,6 @@ fn a_loss_with_all_disks_names_each_of_them() {
 
 #[test]
 fn markers_that_an_unclean_election_revives_are_excused_by_its_loss() {
-    let report = run("run @revived-markers.yaml --seed 950439 --start-up-seed 118804", 0);
-    assert!(report.starts_with("DEGRADED") && report.contains("Transactions lost their guarantees"), "{report}");
+    let report = run("run @revived-markers.yaml --seed 950439 --start-up-seed 118804", 1);
+    assert!(report.starts_with("FAIL") && report.contains("Transactions lost their guarantees"), "{report}");
 }

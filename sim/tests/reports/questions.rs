@@ -115,8 +115,8 @@ fn a_forced_election_is_in_the_headline_the_cause_and_the_story() {
 
 #[test]
 fn a_wrong_clock_that_deletes_the_logs_is_a_finding() {
-    let report = sim("run @base-kraft.yaml --fault 'clock-jump broker1 8d for 6m'", false, 0);
-    assert_contains(report.lines().next().unwrap(), &["DEGRADED  Retention deleted", "broker1 had a wrong clock"]);
+    let report = sim("run @base-kraft.yaml --fault 'clock-jump broker1 8d for 6m'", false, 1);
+    assert_contains(report.lines().next().unwrap(), &["FAIL  Retention deleted", "broker1 had a wrong clock"]);
     sim("run @base-kraft.yaml --fault 'clock-jump broker1 6d for 6m' --deny degraded", false, 0);
 }
 
@@ -238,7 +238,7 @@ fn a_red_campaign_has_its_limit_and_its_fix_in_the_first_block() {
 fn a_stale_leaders_acknowledgements_hide_no_unread_records() {
     let cluster = "--cluster @acks-one --kafka-version 3.6.2 --topics 1 --partitions 1 --rate 3";
     let faults = "--fault 'cut north forever at 25694ms' --fault 'stop broker2 forever at 59195ms'";
-    let report = sim(&format!("run {cluster} {faults} --seed 10193 -v"), false, 0);
+    let report = sim(&format!("run {cluster} {faults} --seed 10193 -v"), false, 1);
     assert_contains(&report, &["256 acknowledged records lost", "had not read 511 acknowledged records"]);
 }
 
@@ -254,7 +254,7 @@ fn a_partition_that_waits_for_an_isolated_successor_blames_the_isolation() {
 #[test]
 fn an_isr_change_that_went_to_a_paused_former_controller_blames_the_pause() {
     let faults = "--fault 'stop broker1 for 20s at 2s' --fault 'pause controller for 90s at 6s'";
-    let report = sim(&format!("run @base-kraft.yaml --set min.insync.replicas=3 {faults} --seed 0 -v"), false, 0);
+    let report = sim(&format!("run @base-kraft.yaml --set min.insync.replicas=3 {faults} --seed 0 -v"), false, 1);
     assert_contains(line_with(&report, &["  Cause "]), &["was paused", "pause controller"]);
 }
 

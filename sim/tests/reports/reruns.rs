@@ -45,7 +45,7 @@ impl Report {
 
 #[test]
 fn a_fix_changes_the_override_of_the_topic_and_states_its_price() {
-    let report = run(OVERRIDE, "");
+    let report = run(OVERRIDE, "--allow lost-records,unsafe-stop");
     let overrides = ["topic.stock.unclean.leader.election.enable=false", "topic.stock.min.insync.replicas=2"];
     assert_eq!(report.all("fix", "set"), overrides.map(|it| json!([it])));
     assert_contains(&report.all("fix", "price")[1].to_string(), &["be stopped without stopping writes to stock"]);
@@ -63,12 +63,12 @@ fn the_text_and_the_page_have_the_same_fix() {
     let dir = test_dir();
     write(dir.path(), "case.yaml", OVERRIDE);
     let sim = |limit, line: &str| command(dir.path()).env(FIX_RERUNS, limit).args(line.split(' ')).output().unwrap();
-    let printed = assert_exit(&sim("1", "run case.yaml --seed 1 -qv"), 0);
+    let printed = assert_exit(&sim("1", "run case.yaml --seed 1 --allow lost-records,unsafe-stop -qv"), 0);
     let fix = line_with(&printed, &["  Fix  ", "--set "]).trim_start_matches("  Fix").trim();
     let note = "1 change not tested: the limit on reruns was reached.";
     line_with(&printed, &["Reruns", "1 fix ran with this seed only"]);
     line_with(&printed, &[note]);
-    assert_exit(&sim("1", "report case.yaml --seed 1 -o page.html"), 0);
+    assert_exit(&sim("1", "report case.yaml --seed 1 --allow lost-records,unsafe-stop -o page.html"), 0);
     let page = std::fs::read_to_string(dir.path().join("page.html")).unwrap();
     assert!([fix, note].iter().all(|line| page.contains(&format!("\"text\":\"{line}\""))));
     assert_refused(&sim("many", "run case.yaml"), "expected a number of reruns");
@@ -78,7 +78,7 @@ fn the_text_and_the_page_have_the_same_fix() {
 fn settings_are_combined_if_neither_helps_alone() {
     let scenario =
         OVERRIDE.replace("acks: all", "acks: 1").replace("for: 50s, fault: stop", "for: forever, fault: kill");
-    let report = run(&scenario, "--rate 2 --set phases.quiet_limit=60s");
+    let report = run(&scenario, "--rate 2 --set phases.quiet_limit=60s --allow lost-records,unsafe-stop,not-recovered");
     let both = json!(["topic.stock.min.insync.replicas=2", "producer.acks=all"]);
     assert!(report.all("fix", "set").contains(&both), "{:?}", report.all("fix", "text"));
 }
@@ -168,7 +168,7 @@ fn the_loss_of_an_only_controller_gets_the_advice_to_run_three() {
     let dir = test_dir();
     let fault = "{at: 1s, for: forever, fault: kill, process: controller101}";
     write(dir.path(), "one.yaml", format!("base: leader-on-failed-disk\nschedule: {{faults: [{fault}]}}\n"));
-    let printed = assert_exit(&sim_line(dir.path(), "run one.yaml --seed 0"), 0);
+    let printed = assert_exit(&sim_line(dir.path(), "run one.yaml --seed 0"), 1);
     assert_contains(&printed, &["Fix        (not simulated) Run three controllers"]);
 }
 

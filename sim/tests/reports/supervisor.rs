@@ -99,7 +99,7 @@ fn a_rolling_restart_waits_only_for_what_its_platform_waits_for() {
     let roll = |timers: &str| {
         report(&format!("supervisor: {{broker_start_up: 40s, brokers: {{{timers}}}}}"), &["rolling-restart 1,2,3"])
     };
-    assert_contains(&roll("platform: statefulset"), &["DEGRADED", "Set supervisor.brokers.min_ready=70s"]);
+    assert_contains(&roll("platform: statefulset"), &["FAIL", "Set supervisor.brokers.min_ready=70s"]);
     for timers in ["platform: statefulset, readiness_probe: running, min_ready: 5s", "platform: strimzi"] {
         assert_contains(&roll(timers), &["PASS"]);
     }

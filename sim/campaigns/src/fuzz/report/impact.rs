@@ -433,8 +433,8 @@ impl<'a> Impacts<'a> {
             let opening = if text.is_empty() { "That includes" } else { "That figure leaves out" };
             let _ = write!(
                 text,
-                " {opening} {} that cut a leader off from its followers, and stalled writes for up to {}; --allow \
-                 stranded-leader accepts that.",
+                " {opening} {} that cut a leader off from its followers, and stalled writes for up to {}. That \
+                 is accepted as `stranded-leader`.",
                 many(waived.len() as u64, self.one),
                 about(longest)
             );

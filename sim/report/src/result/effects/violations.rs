@@ -216,7 +216,9 @@ pub fn fix(defect: Defect) -> String {
     }
 
     match defect.facts().fixed_in {
-        "never" => format!("No release fixes {} yet.{}", defect.word(), workaround(defect)),
+        "never" => {
+            format!("No release fixes {0} yet.{1} `--allow {0}` accepts it.", defect.word(), workaround(defect))
+        }
         // Only some of the affected components have a fix.
         releases if releases.ends_with("never") => {
             format!("No release fixes {} completely: {releases}.", defect.word())
