@@ -100,7 +100,7 @@ fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure()
         ("failed\n", true, &[], 0, 2),
         ("", true, &[], 0, 2),
         ("passed\n", false, &[], 1, 2),
-        ("passed\n", false, &["--fail-on=fail"], 0, 0),
+        ("passed\n", false, &["--allow=no-clients"], 0, 0),
     ];
     for (result, connects, flags, status, files) in table {
         let dir = test_dir();
@@ -115,7 +115,7 @@ fn a_fixture_ends_with_its_test_or_its_parent_and_keeps_the_files_of_a_failure()
         server.child.stdin.take().unwrap().write_all(result.as_bytes()).unwrap();
         let printed = std::io::read_to_string(&mut server.output).unwrap();
         assert_eq!(server.child.wait().unwrap().code(), Some(status), "{printed}");
-        assert_eq!(printed.starts_with("FAIL  no client connected"), status == 1, "{printed}");
+        assert_eq!(printed.starts_with("CANNOT JUDGE  no client connected"), status == 1, "{printed}");
         let kept = Vec::from_iter(dir.path().join("faultline-failures").read_dir().into_iter().flatten().flatten());
         assert_eq!(kept.len(), files, "{printed}");
         assert!(kept.iter().all(|file| file.file_name().to_string_lossy().starts_with("a-test-1-5-")));
@@ -189,7 +189,7 @@ fn a_session_refuses_what_it_would_leave_out() {
 #[test]
 fn a_client_that_a_silent_port_ignores_leaves_the_session_without_a_verdict() {
     let dir = test_dir();
-    let server = Server::start(dir.path(), &["--no-faults"]);
+    let server = Server::start(dir.path(), &[]);
     server.ok("POST /cut?site=frankfurt", "");
     let has_finding = || server.ok("GET /verdict", "")["findings"][0]["kind"] == "unmeasured-client";
     let attempt = || TcpStream::connect_timeout(&server.broker("3"), Duration::from_secs(2)).is_err();
@@ -322,12 +322,12 @@ fn the_api_refuses_web_pages_and_misplaced_arguments() {
 fn a_command_gets_its_sites_addresses_and_its_failure_fails_the_session() {
     let dir = test_dir();
     let script = r#"test "$KAFKA_BOOTSTRAP_SERVERS" = "$KAFKA_BOOTSTRAP_SERVERS_FRANKFURT" && echo "$FAULTLINE_API""#;
-    let run = |site, gate| sim(dir.path(), &["serve", "--site", site, "--fail-on", gate, "--", "sh", "-c", script]);
-    let passed = run("frankfurt", "fail");
+    let run = |site, gate| sim(dir.path(), &["serve", "--site", site, gate, "--", "sh", "-c", script]);
+    let passed = run("frankfurt", "--allow=no-clients");
     assert!(passed.status.success() && text(&passed).starts_with("http://127.0.0.1:"), "{}", errors(&passed));
     assert!(text(&passed).contains("DEGRADED  no client connected"));
-    assert_eq!(run("frankfurt", "degraded").status.code(), Some(1));
-    let failed = run("london", "fail");
+    assert_eq!(run("frankfurt", "--seed=0").status.code(), Some(2));
+    let failed = run("london", "--allow=no-clients");
     assert!(failed.status.code() == Some(1) && text(&failed).contains("FAIL  the command failed (exit status: 1)"));
 }
 

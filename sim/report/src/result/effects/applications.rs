@@ -29,7 +29,9 @@ pub(crate) fn coverage(scenario: &Scenario) -> Vec<Finding> {
     let mut effects = Vec::new();
     let mut add = |kind, text: String| effects.push(Finding::new(kind, text));
     if applications.clients.is_empty() {
-        add(Kind::NoClients, "no client connected, so nothing was tested".to_owned());
+        let rejected = super::rejections::effects(scenario);
+        let why = rejected.first().map(|first| format!("; {}", first.text)).unwrap_or_default();
+        add(Kind::NoClients, format!("no client connected, so nothing was tested{why}"));
     } else if applications.missed_faults > 0 {
         let length = about(scenario.phases.faults);
         let missed = many(applications.missed_faults.into(), "scheduled fault");
