@@ -75,7 +75,7 @@ fn a_given_factor_is_not_reported_as_assumed() {
     let dir = test_dir();
     write_nodes(dir.path(), "k", "default.replication.factor=${COPIES}\n");
     let assumption = "topics have one replica";
-    assert_contains(&audit(dir.path(), "--cluster k", 1), &[assumption]);
+    assert_contains(&audit(dir.path(), "--cluster k", 2), &[assumption]);
 
     let report = audit(dir.path(), "--cluster k --set replication.factor=3", 0);
     assert!(!report.contains(assumption), "{report}");
@@ -86,7 +86,7 @@ fn the_assumed_acks_names_a_program_that_contradicts_it() {
     let dir = test_dir();
     write_nodes(dir.path(), "k", SOUND);
     write(dir.path(), "k/send.py", "from kafka import KafkaProducer\nproducer = KafkaProducer()\n");
-    let report = audit(dir.path(), "--cluster k", 1);
+    let report = audit(dir.path(), "--cluster k", 2);
     line_with(&report, &["use acks=all, although k/send.py:2"]);
     assert!(!report.contains("no client file sets it"), "{report}");
 }
@@ -125,7 +125,7 @@ fn a_script_counts_only_for_the_deployment_that_it_can_reach() {
 
     let of_compose = audit(dir.path(), "--cluster repo repo/compose/docker-compose.yml", 1);
     assert!(of_compose.contains("any.sh:1") && !of_compose.contains("pods.sh"), "{of_compose}");
-    assert_contains(&audit(dir.path(), "--cluster repo repo/k8s/kafka/kafka.yaml", 1), &["pods.sh:1"]);
+    assert_contains(&audit(dir.path(), "--cluster repo repo/k8s/kafka/kafka.yaml", 2), &["pods.sh:1"]);
 }
 
 #[test]
@@ -156,5 +156,5 @@ fn a_script_of_a_parallel_environment_withholds_no_verdict() {
     write(dir.path(), "repo/staging/bin/topics.sh", "kafka-topics.sh --create --topic a --replication-factor 1\n");
 
     audit(dir.path(), "--cluster repo repo/production/kafka/kafka.yaml", 0);
-    assert_contains(&audit(dir.path(), "--cluster repo repo/staging/kafka/kafka.yaml", 1), &["topics.sh:1"]);
+    assert_contains(&audit(dir.path(), "--cluster repo repo/staging/kafka/kafka.yaml", 2), &["topics.sh:1"]);
 }

@@ -132,7 +132,7 @@ fn the_first_line_is_about_the_larger_cluster() {
     let racks = ["ams", "bru", "cph"];
     write_nodes(dir.path(), "stretch", &racks, "default.replication.factor=3\nmin.insync.replicas=${MIN_ISR}");
     let flags = format!("--cluster metrics stretch --goal-only {ONE_KILL}");
-    let report = audit(dir.path(), &flags, 2);
+    let report = audit(dir.path(), &flags, 1);
     let first = report.lines().next().unwrap();
     assert!(first.starts_with("CANNOT JUDGE  stretch: "), "{report}");
     assert_contains(first, &["is a placeholder", "The goal is missed in any case, by metrics: "]);

@@ -185,7 +185,7 @@ fn an_allowed_bug_hides_no_other_failure() {
                 workload: {producers: [{host: app, options: {acks: all}}, {host: app, options: {acks: 1}}]}";
     let case = Case::new(&[FOLLOWERS_CUT_OFF, LEADER_CUT_OFF], more);
     assert_contains(
-        &case.sim("run case.yaml --allow known-bugs,lost-records", 0),
+        &case.sim("run case.yaml --allow no-min-isr,lost-records", 0),
         &["DEGRADED  ", "Allowed    Known bug no-min-isr"],
     );
     line_with(&case.sim("run case.yaml --allow known-bugs", 1), &["also fails", "acks=1: leader"]);

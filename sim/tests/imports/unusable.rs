@@ -12,7 +12,7 @@ const RUN: &str = "run --rate=2 --topics=1";
 fn on(broker: &str, producer: &str, command: &str) -> (i32, String) {
     let directory = test_dir();
     write(directory.path(), "conf/server.properties", broker);
-    write(directory.path(), "conf/producer.properties", &format!("acks=all\n{producer}"));
+    write(directory.path(), "conf/producer.properties", format!("acks=all\n{producer}"));
     assert!(sim(directory.path(), &["import", "conf", "-o", "saved.yaml"]).status.success());
     let output = sim(directory.path(), &Vec::from_iter(command.split(' ')));
     (output.status.code().unwrap(), Vec::from_iter(all_output(&output).split_whitespace()).join(" "))

@@ -136,7 +136,12 @@ fn check_status(report: &Report, fails_on_degraded: bool) -> Result<(), String> 
     let rank = |effect: &Value| ["fail", "degraded", "pass"].iter().position(|it| effect["status"] == *it);
     let is_first = effects[0]["status"] == status && effects[0]["text"] == summary["headline"];
     ensure!(is_first && effects.is_sorted_by_key(rank), "the headline is not the worst of {effects:?}");
+    let is_harm = |effect: &Value| {
+        effect["status"] == "fail"
+            && ["lost-records", "skipped-records", "not-recovered"].contains(&word(&effect["id"]))
+    };
     let has_failure = has_effect(summary, "limit")
+        || effects.iter().any(is_harm)
         || report.of_type("law").any(|it| it["outcome"] == "broken")
         || report.of_type("expectation").any(|it| it["met"] == false);
     ensure!(has_failure == (status == "fail"), "{status}: {}", summary["headline"]);

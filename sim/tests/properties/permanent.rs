@@ -22,7 +22,8 @@ fn a_permanent_fault_raises_no_false_alarm() {
         cluster.file["expect"]["at_end"] = healthy;
 
         let faults = Vec::from_iter((0..case.random.within(1, 2)).map(|_| fault(&cluster, &mut case.random)));
-        let report = case.run(&cluster.scenario(10, &faults), &[])?;
+        // A cluster that stays impaired has not recovered, and two stops may end the writes.
+        let report = case.run(&cluster.scenario(10, &faults), &["--allow=not-recovered,unsafe-stop"])?;
         let headline = report.summary()["headline"].as_str().unwrap();
         ensure!(report.lines.iter().all(|line| line["outcome"] != "broken"), "{headline}");
 

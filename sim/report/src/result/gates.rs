@@ -35,7 +35,7 @@ pub const KNOWN_BUGS: &str = "known-bugs";
 
 const NO_READ: &str = "no consumer or mirror read a record";
 
-/// The gates that a run must pass. The default sets no limit, and accepts none of the [decisive](decisive) findings.
+/// The gates that a run must pass. The default sets no limit, and accepts none of the [`decisive`] findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gates {
     /// The released gates.

@@ -68,7 +68,8 @@ impl<'a> Check<'a> {
             vec![("Events", format!("The fingerprints differ after {}.", self.file.moment(self.agreed_until)))];
         rows.extend(divergence::advice(self.file, &invocation.typed.options::<ReplayArgs>(&[])));
         write!(out, "{}", divergence::notice(self.file, rows))?;
-        Ok(Exit::Internal)
+        // Only the build that recorded a run must repeat it.
+        Ok(if self.file.is_of_this_build() { Exit::Internal } else { Exit::Clean })
     }
 }
 

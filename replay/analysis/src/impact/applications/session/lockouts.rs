@@ -35,7 +35,7 @@ impl Session {
             let is_running = |last| self.connections.exit_after(client, last).is_none_or(|exit| exit > lockout.from);
             match self.next_write(client, flow, lockout) {
                 Some(sent) if sent.since(lockout.until) <= PROMPT => {
-                    periods.push((lockout.from, sent.max(lockout.until)))
+                    periods.push((lockout.from, sent.max(lockout.until)));
                 }
                 Some(_) => periods.push((lockout.from, lockout.until)),
                 None if last.is_some_and(is_running) => periods.push((lockout.from, lockout.until)),
