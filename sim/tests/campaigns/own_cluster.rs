@@ -250,7 +250,7 @@ fn a_budget_puts_one_incident_among_the_steps_and_generates_only_safe_ones() {
 fn a_gate_on_a_duration_gets_the_exact_pace_and_a_stored_campaign_keeps_its_own() {
     let dir = test_dir();
     let fuzz = |flags: &str| {
-        assert_exit(&sim_line(dir.path(), &format!("fuzz three-zones --fault-budget one-host --seeds 8..9 {flags}")), 0)
+        assert_exit(&sim_line(dir.path(), &format!("fuzz three-zones --fault-budget none --seeds 8..9 {flags}")), 0)
     };
     let pace = |flags: &str| {
         let scenario = Scenario::parse("", &fuzz(&format!("{flags} --show"))).unwrap();

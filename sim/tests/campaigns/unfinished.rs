@@ -116,7 +116,7 @@ fn a_campaign_that_does_not_start_leaves_no_earlier_green_report() {
         let campaign = Campaign::new();
         assert_exit(&campaign.run("survey small.yaml --seeds 1"), 0);
         assert_exit(&campaign.run(line), 2);
-        assert_eq!([&campaign.json()["status"], &campaign.json()["complete"]], [&json!("cannot-judge"), &json!(false)]);
+        assert_eq!([&campaign.json()["status"], &campaign.json()["complete"]], [&Value::Null, &json!(false)]);
         assert_contains(&campaign.read("junit.xml"), &["errors=\"1\"", "did not start"]);
     }
 }
