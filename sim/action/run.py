@@ -70,7 +70,7 @@ def run(command: str, subject: str, selection: list[str], directory: Path) -> Re
 
     # A signal gives a negative status.
     status = done.returncode if done.returncode >= 0 else 3
-    has_verdict = status in (0, 1) and done.stdout or done.stdout.startswith("CANNOT JUDGE")
+    has_verdict = (status in (0, 1) and done.stdout) or done.stdout.startswith("CANNOT JUDGE")
     headline = done.stdout.splitlines()[0] if has_verdict else error_headline(done)
     return Result(subject, status, headline, f"$ {shlex.join(done.args)}\n{done.stdout}\n{done.stderr}")
 
