@@ -265,7 +265,7 @@ fn two_outputs_cannot_share_a_file() {
 #[test]
 fn earlier_outputs_in_a_searched_directory_can_be_replaced() {
     let dir = test_dir();
-    write(dir.path(), "server.properties", BROKER);
+    write(dir.path(), "server.properties", format!("{BROKER}offsets.topic.replication.factor=1\n"));
     for line in [
         "import . -o cluster.yaml",
         "fuzz --cluster . --fault-budget none --seeds 0..1 --json out.json --junit out.xml --out campaign",
