@@ -21,6 +21,8 @@ struct Recording<'a> {
     commit: &'a str,
     /// The recorded violation, which the current models must reach too.
     violation: Option<&'a str>,
+    /// Whether this build fails it.
+    fails: bool,
     record: Record,
     /// Whether this build repeats it event by event.
     is_same: bool,
@@ -34,13 +36,15 @@ fn check_recordings(release: &str, files: &[(&str, Option<&str>)]) {
         let record = replay::file::read(&directory.path(file)).unwrap();
         // The runs of the latest release repeat exactly until a model changes.
         let is_same = matches!(player::replay(&record, &Simulator), Ok(Verdict::Same { .. }));
-        let line = directory.line(&format!("replay {file}"), violation.is_some().into(), "replay");
+        // That session lost records, which its release did not count as a failure.
+        let fails = violation.is_some() || (release, file) == ("83fc46e", "session.flt");
+        let line = directory.line(&format!("replay {file}"), fails.into(), "replay");
         assert_eq!(line["same"], is_same, "{file}");
         assert_eq!(line["recorded_violation"], json!(violation), "{file}");
         assert_eq!(line["violation"], json!(violation), "{file}");
         assert_eq!(line["recorded_by"], record.build, "{file}");
         assert_eq!(line["recorded_commit"], commit, "{file}");
-        let recording = Recording { directory, file, commit, violation, record, is_same };
+        let recording = Recording { directory, file, commit, violation, fails, record, is_same };
         // These commands run a recording a dozen times.
         if index == 0 || sweeps::enabled() {
             recording.check_reports();
@@ -62,10 +66,10 @@ impl Recording<'_> {
     }
 
     fn check_reports(&self) {
-        let status = self.violation.is_some().into();
+        let status = self.fails.into();
         let report = self.sim("report", "-o page.html", status);
         let verdict = report.lines().rev().nth(1).unwrap();
-        assert_eq!(verdict.starts_with("FAIL"), self.violation.is_some(), "{report}");
+        assert_eq!(verdict.starts_with("FAIL"), self.fails, "{report}");
         assert_eq!(self.directory.read("page.html").contains(&format!("check out {}", self.commit)), !self.is_same);
         // A run that passes is still explained if clients waited long, as they do in this one.
         if verdict.starts_with("PASS") && self.file != "steps.flt" {

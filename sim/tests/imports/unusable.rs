@@ -23,7 +23,7 @@ fn a_cluster_on_which_no_group_can_commit_cannot_be_judged() {
     let commands = [
         format!("{RUN} --cluster conf"),
         format!("{RUN} saved.yaml"),
-        "fuzz --cluster conf --seeds 0..1 --set topics=1 --set rate=2".to_owned(),
+        "fuzz --cluster conf --fault-budget none --seeds 0..1 --set topics=1 --set rate=2".to_owned(),
     ];
     for command in commands {
         let (status, text) = on(ONE_NODE, "", &command);

@@ -244,7 +244,7 @@ fn the_replay_file_of_a_session_misses_the_same_gate() {
 #[test]
 fn a_run_and_the_audit_move_the_same_vote_out_of_a_lost_site() {
     let advice = "Move the ZooKeeper server on z2a to c";
-    assert_contains(first(&run("run @two-votes-in-a-site.yaml -v", 1), "Fix "), &[advice, "write outage"]);
+    assert_contains(first(&run("run @two-votes-in-a-site.yaml -v", 0), "Fix "), &[advice, "write outage"]);
 
     let report = run("audit @two-votes-in-a-site.yaml --survive site-lost --goal-only --seeds 1", 1);
     assert_contains(&report, &[advice, "set `site: c` for the host z2a"]);

@@ -2,8 +2,8 @@
 
 use faultline_record::player;
 use faultline_report::result::answer::Status;
+use faultline_report::result::gates::Gates;
 use faultline_report::result::limits::Limits;
-use faultline_run::run::Simulator;
 use faultline_run::run::live::Reachability;
 use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
@@ -82,7 +82,7 @@ fn acks_1_loses_records_at_an_isolated_leader_and_the_verdict_names_them() {
     }
     assert_prints(&rig.verdict(), &["(not simulated) Set config.Producer.RequiredAcks = sarama.WaitForAll in sarama."]);
 
-    let Ok(replayed) = player::replay(&verdict.record, &Simulator);
+    let Ok(replayed) = player::replay(&verdict.record, &Gates::default());
     assert!(matches!(replayed, player::Verdict::Same { outcome, .. } if outcome == verdict.finished.outcome));
 }
 
