@@ -10,7 +10,7 @@ from pathlib import Path
 
 # The total decides how long the tests take: a million events need 4 to 8 CPU seconds in a debug build. It has a margin,
 # because the speculative runs of a search depend on the number of cores.
-MAX_EVENTS = 338_000_000
+MAX_EVENTS = 385_000_000
 HEAVIEST_SHOWN = 15
 
 
