@@ -1,4 +1,4 @@
-//! The verdict on clients that try to connect in vain.
+//! The verdict on clients whose attempts to connect fail.
 
 use faultline_report::result::answer::Status;
 use faultline_report::result::gates::Gates;
